@@ -126,7 +126,8 @@ const fn answered(bye_type: ByeType) -> bool {
     }
 }
 
-fn leg_facts<'a>(leg: &'a Cdr, from: &'a str, to: &'a str) -> CdrLegFacts<'a> {
+/// What a record tells of a leg, with its numbers as the reader may see them.
+pub(crate) fn leg_facts<'a>(leg: &'a Cdr, from: &'a str, to: &'a str) -> CdrLegFacts<'a> {
     CdrLegFacts {
         seq: leg.leg,
         call: leg.call_id.as_str(),
@@ -139,6 +140,8 @@ fn leg_facts<'a>(leg: &'a Cdr, from: &'a str, to: &'a str) -> CdrLegFacts<'a> {
         cause: &leg.cause,
         hangup_reason: leg.hangup_reason.as_deref().unwrap_or_default(),
         sip_code: leg.sip_code,
+        agent: leg.agent.as_deref(),
+        queue: leg.queue.as_deref(),
     }
 }
 

@@ -270,6 +270,8 @@ fn record(facts: &AttemptFacts, outcome: &Outcome, kind: RequestKind) -> Cdr {
         leg: 0,
         bye_type: None,
         hangup_reason: None,
+        agent: None,
+        queue: None,
     }
 }
 

@@ -2,11 +2,12 @@
 //! and the CDR callback that it causes, in one transaction and exactly once.
 
 use crate::App;
+use crate::compose_cdr::leg_facts;
 use crate::tell_status::national;
 use std::sync::Arc;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::callback::duration_s;
-use yunling_domain::conversation::{CdrCallback, CdrFacts, CdrLeg, Ending, Party};
+use yunling_domain::conversation::{CdrCallback, CdrFacts, Ending, Party};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::numbers::masked;
 use yunling_domain::{
@@ -112,6 +113,9 @@ pub async fn run(
         .await?
         .ok_or(StoreError::NotFound("request"))?;
     let ended_at = ended_at(facts);
+    let calls: Vec<Cdr> =
+        facts.legs.iter().map(|leg| record(facts, leg, agent(app, facts, leg))).collect();
+    let deliveries = delivery(app, facts, &calls, &request, ended_at).into_iter().collect();
     let ending = TalkEnding {
         talk: Talk {
             conversation: facts.conversation.clone(),
@@ -124,7 +128,7 @@ pub async fn run(
             recording: facts.recording.as_ref().map(|recording| recording.id.clone()),
             ended_at,
         },
-        calls: facts.legs.iter().map(|leg| record(facts, leg)).collect(),
+        calls,
         conversation: NewConversation {
             id: facts.conversation.clone(),
             application: facts.application.clone(),
@@ -133,7 +137,7 @@ pub async fn run(
             ended_at,
             story: Story::pack(&story)?,
         },
-        deliveries: delivery(app, facts, &request, ended_at).into_iter().collect(),
+        deliveries,
     };
     let causes_delivery = !ending.deliveries.is_empty();
     let (account, traceparent) = (facts.account.clone(), facts.traceparent.clone());
@@ -172,7 +176,19 @@ fn ended_at(facts: &ConversationFacts) -> Micros {
     last.expect("a conversation has its caller's leg at least")
 }
 
-fn record(facts: &ConversationFacts, leg: &LegRecord) -> Cdr {
+/// Whether a leg's number is shown masked.
+fn is_hidden(facts: &ConversationFacts, leg: &LegRecord) -> bool {
+    facts.is_masked && leg.party != Party::CALLER
+}
+
+/// The agent whose telephone a leg called. Whose number is hidden is not named either.
+fn agent(app: &App, facts: &ConversationFacts, leg: &LegRecord) -> Option<String> {
+    let directory = app.directory();
+    let agent = directory.account(&facts.account)?.agent_phones.agent_at(&leg.number)?;
+    (!is_hidden(facts, leg)).then(|| agent.to_string())
+}
+
+fn record(facts: &ConversationFacts, leg: &LegRecord, agent: Option<String>) -> Cdr {
     let duration_s = duration_s(leg.answered_at, leg.ended_at);
     let termination = leg.termination.as_ref();
     Cdr {
@@ -201,6 +217,8 @@ fn record(facts: &ConversationFacts, leg: &LegRecord) -> Cdr {
         leg: leg.party.0,
         bye_type: Some(facts.ending.bye_type),
         hangup_reason: Some(leg.hangup_reason.to_owned()),
+        agent,
+        queue: None,
     }
 }
 
@@ -208,6 +226,7 @@ fn record(facts: &ConversationFacts, leg: &LegRecord) -> Cdr {
 fn delivery(
     app: &App,
     facts: &ConversationFacts,
+    calls: &[Cdr],
     request: &Request,
     ended_at: Micros,
 ) -> Option<NewDelivery> {
@@ -216,25 +235,13 @@ fn delivery(
     let application = directory.application(&facts.account, &facts.application);
     let own_url = request.accepted.urls.get("cdr").and_then(|url| url.as_str()).map(str::to_owned);
     let url = own_url.or_else(|| application?.cdr_url.as_deref().map(str::to_owned))?;
-    let shown = |leg: &LegRecord| match facts.is_masked && leg.party != Party::CALLER {
+    let shown = |leg: &LegRecord| match is_hidden(facts, leg) {
         true => masked(&leg.shown),
         false => leg.shown.clone(),
     };
     let numbers: Vec<(String, String)> =
         facts.legs.iter().map(|leg| (national(&leg.line), shown(leg))).collect();
-    let legs = facts.legs.iter().zip(&numbers).map(|(leg, (from, to))| CdrLeg {
-        seq: leg.party.0,
-        call: leg.call.as_str(),
-        from,
-        to,
-        started_at: leg.started_at,
-        ring_at: leg.ring_at,
-        answered_at: leg.answered_at,
-        ended_at: leg.ended_at,
-        cause: leg.cause,
-        hangup_reason: leg.hangup_reason,
-        sip_code: leg.termination.as_ref().and_then(|termination| termination.sip_code),
-    });
+    let legs = calls.iter().zip(&numbers).map(|(call, (from, to))| leg_facts(call, from, to));
     let recording = facts.recording.as_ref();
     let body = CdrCallback::new(&CdrFacts {
         account: facts.account.as_str(),

@@ -79,6 +79,10 @@ pub struct CdrLegFacts<'a> {
     pub hangup_reason: &'a str,
     /// Additive `sipCode`.
     pub sip_code: Option<u16>,
+    /// Additive `agentNo`.
+    pub agent: Option<&'a str>,
+    /// Additive `queue`.
+    pub queue: Option<&'a str>,
 }
 
 /// A call detail record.
@@ -145,6 +149,10 @@ pub struct CdrLegObject {
     pub hangup_reason: String,
     /// The final SIP status.
     pub sip_code: String,
+    /// The number of the agent whose telephone was called.
+    pub agent_no: String,
+    /// The queue that it came through.
+    pub queue: String,
 }
 
 impl CdrObject {
@@ -180,7 +188,7 @@ impl CdrObject {
 }
 
 impl CdrLegObject {
-    fn new(leg: &CdrLegFacts<'_>, zone: Tz) -> Self {
+    pub(crate) fn new(leg: &CdrLegFacts<'_>, zone: Tz) -> Self {
         let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
         Self {
             call_seq: leg.seq.to_string(),
@@ -195,11 +203,14 @@ impl CdrLegObject {
             cause: leg.cause.to_owned(),
             hangup_reason: leg.hangup_reason.to_owned(),
             sip_code: text_of(leg.sip_code),
+            agent_no: text_of(leg.agent),
+            queue: text_of(leg.queue),
         }
     }
 }
 
-fn text_of(value: Option<impl ToString>) -> String {
+/// Every value is a string, an absent one is `""`.
+pub(crate) fn text_of(value: Option<impl ToString>) -> String {
     value.map(|value| value.to_string()).unwrap_or_default()
 }
 
@@ -207,8 +218,7 @@ fn text_of(value: Option<impl ToString>) -> String {
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
-    use crate::call_cause::CallCause;
-    use crate::conversation::{self, ByeType, CdrCallback, CdrLeg, EndedBy, Ending};
+    use crate::conversation::{self, ByeType, CdrCallback, EndedBy, Ending};
     use serde_json::Value;
 
     const START: Micros = Micros(1_795_500_000_000_000);
@@ -226,6 +236,8 @@ mod tests {
             cause: "completed",
             hangup_reason: "normal",
             sip_code: None,
+            agent: None,
+            queue: None,
         }
     }
 
@@ -252,19 +264,6 @@ mod tests {
     #[test]
     fn the_object_of_a_click_begins_as_its_callback() {
         let facts = click();
-        let of_callback = |leg: &CdrLegFacts<'static>| CdrLeg {
-            seq: leg.seq,
-            call: leg.call,
-            from: leg.from,
-            to: leg.to,
-            started_at: leg.started_at,
-            ring_at: leg.ring_at,
-            answered_at: leg.answered_at,
-            ended_at: leg.ended_at,
-            cause: CallCause::Completed,
-            hangup_reason: leg.hangup_reason,
-            sip_code: leg.sip_code,
-        };
         let callback = CdrCallback::new(&conversation::CdrFacts {
             account: facts.account,
             application: facts.application,
@@ -274,7 +273,7 @@ mod tests {
             user_data: facts.user_data,
             ending: Ending { bye_type: ByeType::CalleeHungUp, by: EndedBy::Callee },
             hangup_reason: "normal",
-            legs: facts.legs.iter().map(of_callback).collect(),
+            legs: facts.legs.clone(),
             zone: facts.zone,
         });
         let sent = callback.to_json();

@@ -4,7 +4,7 @@
 //!
 //! Of four rows one is a notice, one of a batch, two the legs of a click. Of a thousand rows one went
 //! over the trunk `rare`. A million callees, ten lines, two applications, a request a thousand rows;
-//! a year of it, whatever the number.
+//! a click's first leg is that of one of 200 agents in ten queues; a year of it, whatever the number.
 
 use sqlx::pool::PoolConnection;
 use sqlx::{AssertSqlSafe, Executor as _, Postgres, Sqlite};
@@ -135,7 +135,7 @@ fn statements(from: u64, to: u64, step_us: u64) -> [String; 3] {
     let calls = format!(
         "INSERT INTO \"call\" (call_id, conversation_id, request_id, account, application, kind, \
          from_number, to_number, trunk, started_at, ring_at, answered_at, ended_at, duration_s, \
-         result, reason, cause, sip_code, leg, bye_type, hangup_reason) {} \
+         result, reason, cause, sip_code, leg, bye_type, hangup_reason, agent, queue) {} \
          SELECT 'CA1000020260101000000' || substr(CAST(10000000000000 + n AS TEXT), 2), \
          {conversation}, {request}, 'ACCOUNT', {application}, \
          CASE n % 4 WHEN 0 THEN 'notice' WHEN 1 THEN 'batch' ELSE 'click' END, \
@@ -146,7 +146,9 @@ fn statements(from: u64, to: u64, step_us: u64) -> [String; 3] {
          answered * 30, 1 - answered, CASE WHEN answered = 1 THEN NULL ELSE 1 END, \
          CASE WHEN answered = 1 THEN 'completed' ELSE 'no-answer' END, \
          CASE WHEN answered = 1 THEN 200 ELSE 480 END, CASE WHEN n % 4 = 3 THEN 1 ELSE 0 END, \
-         CASE WHEN n % 4 < 2 THEN NULL WHEN answered = 1 THEN 4 ELSE 2 END, 'remote_bye' \
+         CASE WHEN n % 4 < 2 THEN NULL WHEN answered = 1 THEN 4 ELSE 2 END, 'remote_bye', \
+         CASE WHEN n % 4 = 2 THEN CAST(1000 + (n / 4) % 200 AS TEXT) END, \
+         CASE WHEN n % 4 = 2 THEN 'queue-' || (n / 4) % 10 END \
          FROM (SELECT n, {begin_us} + n * {step_us} AS at, \
                CASE WHEN (n / 4) % 5 = 0 THEN 0 ELSE 1 END AS answered FROM numbers) AS told",
         series(from, to)

@@ -66,6 +66,10 @@ pub struct Cdr {
     pub bye_type: Option<ByeType>,
     /// Additive `hangupReason`, of click-to-call.
     pub hangup_reason: Option<String>,
+    /// The number of the agent whose telephone was called.
+    pub agent: Option<String>,
+    /// The queue that it came through.
+    pub queue: Option<String>,
 }
 
 /// Which calls a list shows. Conditions are joined by "and".
@@ -118,6 +122,8 @@ impl TryFrom<Model> for Cdr {
             leg: narrow(row.leg.into(), "leg")?,
             bye_type: row.bye_type.map(bye_type).transpose()?,
             hangup_reason: row.hangup_reason,
+            agent: row.agent,
+            queue: row.queue,
         })
     }
 }
@@ -178,6 +184,8 @@ fn row(account: &AccountId, record: &Cdr) -> ActiveModel {
         leg: Set(record.leg.into()),
         bye_type: Set(record.bye_type.map(|bye_type| bye_type.number().into())),
         hangup_reason: Set(record.hangup_reason.clone()),
+        agent: Set(record.agent.clone()),
+        queue: Set(record.queue.clone()),
     }
 }
 

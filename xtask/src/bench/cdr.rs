@@ -90,6 +90,8 @@ const INDEXED: &[Conditions] = &[
     ("none", |_| String::new()),
     ("to", |look| format!("&to={}", callee(look))),
     ("from", |look| format!("&from=01080001{}", 100 + look % 10)),
+    ("agent", |look| format!("&agent={}", 1_000 + look)),
+    ("queue", |look| format!("&queue=queue-{}", look % 10)),
     ("application", |_| format!("&application={APPID}")),
     ("requestId", |look| format!("&requestId=RQ1000020260101000000{look:013}")),
     ("until", |look| format!("&until=2026-0{}-01T00:00:00Z", 1 + look % 9)),
@@ -108,11 +110,12 @@ const SCANNED: &[Conditions] = &[
     ("from, result, callType", |look| {
         format!("&from=01080001{}&result=1&callType=captcha", 100 + look % 10)
     }),
+    ("agent, another queue", |look| format!("&agent={}&queue=nowhere", 1_000 + look)),
     ("application, another line", |_| format!("&application={APPID}&from=01080001999")),
 ];
 
 /// Whose first and deep pages are compared.
-const PAGED: &[&str] = &["none", "from", "application"];
+const PAGED: &[&str] = &["none", "from", "queue", "application"];
 
 /// A number that some of the filler's calls went to.
 fn callee(look: u64) -> String {

@@ -10,7 +10,7 @@ use crate::{time, words};
 
 const KEPT_AS: &str = "yunling.calls.hidden";
 /// What is not shown unless it is chosen.
-const AT_FIRST: &str = "request application user_data cause";
+const AT_FIRST: &str = "request application user_data cause agent";
 
 /// A column with the name under which it is remembered.
 type Named = (&'static str, Column<CallDetailRecord>);
@@ -31,6 +31,7 @@ fn all() -> Vec<Named> {
                 of_leg(cdr, |leg| leg.from.clone())
             }),
         ),
+        ("agent", column(t("坐席", "Agent"), "num", |cdr| agents(cdr))),
         ("result", column(t("结果", "Result"), "", |cdr| result(cdr))),
         (
             "length",
@@ -55,6 +56,12 @@ fn all() -> Vec<Named> {
 
 fn of_leg(cdr: &CallDetailRecord, show: fn(&CallDetailLeg) -> String) -> AnyView {
     cdr.cdrs.first().map(show).unwrap_or_default().into_any()
+}
+
+/// The agents who were called, in that order.
+fn agents(cdr: &CallDetailRecord) -> AnyView {
+    let agents = cdr.cdrs.iter().rev().map(|leg| leg.agent_no.as_str());
+    agents.filter(|agent| !agent.is_empty()).collect::<Vec<_>>().join(", ").into_any()
 }
 
 /// Answered, or why not: the published interface's reasons, or how a click's first leg ended.

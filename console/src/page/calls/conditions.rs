@@ -11,8 +11,19 @@ use crate::part::{Field, choice, moment, text};
 use crate::{time, words};
 
 /// Those whose values go to the API as they are. All are named as its parameters.
-const PLAIN: &[&str] =
-    &["to", "from", "result", "callType", "cause", "byeType", "application", "requestId", "trunk"];
+const PLAIN: &[&str] = &[
+    "to",
+    "from",
+    "result",
+    "callType",
+    "cause",
+    "byeType",
+    "application",
+    "requestId",
+    "trunk",
+    "agent",
+    "queue",
+];
 /// And those that are instants.
 const INSTANTS: &[&str] = &["since", "until"];
 
@@ -31,11 +42,13 @@ pub fn present() -> CdrConditions {
     let some = |name: &str| Some(asked(name)).filter(|value| !value.is_empty());
     let (kind, cause) = (some("callType"), some("cause"));
     CdrConditions {
+        agent: some("agent"),
         application: some("application"),
         bye_type: some("byeType").and_then(|number| number.parse().ok()),
         call_type: CallType::ALL.iter().copied().find(|one| kind.as_deref() == Some(one.as_str())),
         cause: CallCause::ALL.iter().copied().find(|one| cause.as_deref() == Some(one.as_str())),
         from: some("from"),
+        queue: some("queue"),
         request_id: some("requestId"),
         result: some("result").and_then(|result| result.parse().ok()),
         since: time::of_field(&asked("since")),
@@ -60,6 +73,8 @@ pub fn fields(applications: &[(String, String)]) -> Vec<Field> {
         moment("until", label("until")),
         text("requestId", label("requestId")),
         text("trunk", label("trunk")),
+        text("agent", label("agent")),
+        text("queue", label("queue")),
     ]
 }
 
@@ -92,6 +107,8 @@ fn label(name: &str) -> &'static str {
         "until" => t("到", "Until"),
         "requestId" => t("请求 ID", "Request ID"),
         "trunk" => t("线路", "Trunk"),
+        "agent" => t("坐席号", "Agent number"),
+        "queue" => t("队列", "Queue"),
         _ => "",
     }
 }

@@ -3,7 +3,8 @@
 //! never stops the others.
 
 use super::{
-    Account, Application, Credential, Directory, MediaRef, RegisterAs, Trunk, TrunkLogin, User,
+    Account, AgentPhones, Application, Credential, Directory, MediaRef, RegisterAs, Trunk,
+    TrunkLogin, User,
 };
 use crate::apply::{StoredDoc, StoredSecret, seal_place};
 use crate::documents::{
@@ -125,6 +126,7 @@ struct Children<'a> {
     applications: HashMap<&'a str, Vec<(&'a StoredDoc, ApplicationDoc)>>,
     caller_ids: HashMap<&'a str, Vec<CallerIdDoc>>,
     caller_id_pools: HashMap<&'a str, BTreeMap<String, Lines>>,
+    agent_phones: HashMap<&'a str, AgentPhones>,
     /// By account and appid.
     media: HashMap<(&'a str, &'a str), BTreeMap<String, MediaRef>>,
 }
@@ -149,6 +151,11 @@ impl<'a> Children<'a> {
                     let pool = pool.map(|pool| (stored.key.clone(), pool.lines()));
                     children.caller_id_pools.entry(account).or_default().extend(pool);
                 }
+                ResourceKind::Agent => {
+                    if let Some(agent) = read(stored) {
+                        children.agent_phones.entry(account).or_default().add(agent);
+                    }
+                }
                 ResourceKind::Media => {
                     let Some((appid, _)) = stored.key.split_once('/') else {
                         continue;
@@ -165,7 +172,6 @@ impl<'a> Children<'a> {
                 | ResourceKind::User
                 | ResourceKind::Schedule
                 | ResourceKind::Queue
-                | ResourceKind::Agent
                 | ResourceKind::Flow
                 | ResourceKind::InboundNumber => {}
             }
@@ -213,6 +219,7 @@ fn account(
         },
         cdr_keep_days: doc.cdr_keep_days.map(|days| days.get()),
         caller_id_pools: children.caller_id_pools.remove(id.as_str()).unwrap_or_default(),
+        agent_phones: children.agent_phones.remove(id.as_str()).unwrap_or_default(),
         applications: applications.collect(),
     }
 }

@@ -1,12 +1,14 @@
 //! The configuration in force: an immutable snapshot with everything that a call needs, so that
 //! nothing on its way asks the database. A running call keeps the snapshot that it began with.
 
+mod agent_phones;
 mod allowed_addresses;
 mod build;
 mod media_cache;
 mod model;
 mod read;
 
+pub use agent_phones::AgentPhones;
 pub use allowed_addresses::AllowedAddresses;
 pub use media_cache::{Audio, MediaCache};
 pub use model::{

@@ -1,4 +1,4 @@
-use super::AllowedAddresses;
+use super::{AgentPhones, AllowedAddresses};
 use crate::documents::{
     CodecName, IdentityName, ReliableName, Role, SessionTimerDoc, TlsDoc, TrunkTransport,
 };
@@ -33,6 +33,8 @@ pub struct Account {
     pub callee_caps: Caps,
     /// Its pools of caller IDs, by name.
     pub caller_id_pools: BTreeMap<String, Lines>,
+    /// Its agents' plain telephones.
+    pub agent_phones: AgentPhones,
     /// How long its call records are kept, days; absent: for ever.
     pub cdr_keep_days: Option<u32>,
     /// Its applications.

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::{CallStatus, Ending};
 use crate::Micros;
 use crate::call_cause::CallCause;
-use crate::callback::duration_s;
+use crate::cdr::{CdrLegFacts, CdrLegObject, text_of};
 
 /// What a status callback tells.
 #[derive(Debug, Clone)]
@@ -113,36 +113,9 @@ pub struct CdrFacts<'a> {
     /// Additive `hangupReason`.
     pub hangup_reason: &'a str,
     /// Its legs by `callSeq`.
-    pub legs: Vec<CdrLeg<'a>>,
+    pub legs: Vec<CdrLegFacts<'a>>,
     /// The account's zone.
     pub zone: Tz,
-}
-
-/// What it tells of one leg.
-#[derive(Debug, Clone)]
-pub struct CdrLeg<'a> {
-    /// `callSeq`
-    pub seq: u8,
-    /// Its call.
-    pub call: &'a str,
-    /// The line number shown on that leg, national form.
-    pub from: &'a str,
-    /// The number called as callbacks show it.
-    pub to: &'a str,
-    /// The first dial.
-    pub started_at: Micros,
-    /// The first 18x.
-    pub ring_at: Option<Micros>,
-    /// The answer.
-    pub answered_at: Option<Micros>,
-    /// The end.
-    pub ended_at: Micros,
-    /// Why it ended.
-    pub cause: CallCause,
-    /// Additive `hangupReason`.
-    pub hangup_reason: &'a str,
-    /// Additive `sipCode`.
-    pub sip_code: Option<u16>,
 }
 
 /// The body of the CDR callback (RESOLUTIONS, CDR), in the sample's order.
@@ -156,47 +129,14 @@ pub struct CdrCallback {
     recording_duration: String,
     user_data: String,
     bye_type: String,
-    cdrs: Vec<Cdr>,
+    cdrs: Vec<CdrLegObject>,
     ended_by: &'static str,
     hangup_reason: String,
-}
-
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "camelCase")]
-struct Cdr {
-    call_seq: String,
-    call_sid: String,
-    from: String,
-    to: String,
-    start_time: String,
-    ring_time: String,
-    answer_time: String,
-    stop_time: String,
-    duration: String,
-    cause: &'static str,
-    hangup_reason: String,
-    sip_code: String,
 }
 
 impl CdrCallback {
     /// The body for these facts.
     pub fn new(facts: &CdrFacts<'_>) -> Self {
-        let zone = facts.zone;
-        let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
-        let cdr = |leg: &CdrLeg<'_>| Cdr {
-            call_seq: leg.seq.to_string(),
-            call_sid: leg.call.to_owned(),
-            from: leg.from.to_owned(),
-            to: leg.to.to_owned(),
-            start_time: stamp(Some(leg.started_at)),
-            ring_time: stamp(leg.ring_at),
-            answer_time: stamp(leg.answered_at),
-            stop_time: stamp(Some(leg.ended_at)),
-            duration: duration_s(leg.answered_at, leg.ended_at).to_string(),
-            cause: leg.cause.as_str(),
-            hangup_reason: leg.hangup_reason.to_owned(),
-            sip_code: text_of(leg.sip_code),
-        };
         Self {
             account_sid: facts.account.to_owned(),
             app_sid: facts.application.to_owned(),
@@ -205,7 +145,7 @@ impl CdrCallback {
             recording_duration: text_of(facts.recording_duration_s),
             user_data: facts.user_data.unwrap_or_default().to_owned(),
             bye_type: facts.ending.bye_type.number().to_string(),
-            cdrs: facts.legs.iter().rev().map(cdr).collect(),
+            cdrs: facts.legs.iter().rev().map(|leg| CdrLegObject::new(leg, facts.zone)).collect(),
             ended_by: facts.ending.by.as_str(),
             hangup_reason: facts.hangup_reason.to_owned(),
         }
@@ -215,10 +155,6 @@ impl CdrCallback {
     pub fn to_json(&self) -> String {
         serde_json::to_string(self).expect("a struct of strings is always JSON")
     }
-}
-
-fn text_of(value: Option<impl ToString>) -> String {
-    value.map(|value| value.to_string()).unwrap_or_default()
 }
 
 #[cfg(test)]

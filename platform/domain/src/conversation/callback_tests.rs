@@ -8,7 +8,7 @@ fn at(second: i64) -> Micros {
 }
 
 fn sample() -> CdrFacts<'static> {
-    let caller = CdrLeg {
+    let caller = CdrLegFacts {
         seq: 0,
         call: "CA10002201908141226569209000000183",
         from: "01062236000",
@@ -17,11 +17,13 @@ fn sample() -> CdrFacts<'static> {
         ring_at: Some(at(1)),
         answered_at: Some(at(2)),
         ended_at: at(22),
-        cause: CallCause::Completed,
+        cause: "completed",
         hangup_reason: "other_party_left",
         sip_code: None,
+        agent: None,
+        queue: None,
     };
-    let callee = CdrLeg {
+    let callee = CdrLegFacts {
         seq: 1,
         call: "CA10002201908141227025945100000184",
         to: "13800138000",
@@ -111,10 +113,10 @@ fn the_cdr_is_the_documents_sample_and_what_we_add() {
 fn a_call_that_nobody_answered_has_empty_stamps() {
     let mut facts = sample();
     facts.legs.truncate(1);
-    let caller = CdrLeg {
+    let caller = CdrLegFacts {
         ring_at: None,
         answered_at: None,
-        cause: CallCause::Failed,
+        cause: "failed",
         hangup_reason: "rejected",
         sip_code: Some(486),
         ..facts.legs[0].clone()

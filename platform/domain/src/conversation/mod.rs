@@ -25,7 +25,7 @@ mod plan;
 mod room;
 mod turn;
 
-pub use callback::{CdrCallback, CdrFacts, CdrLeg, StatusCallback, StatusFacts};
+pub use callback::{CdrCallback, CdrFacts, StatusCallback, StatusFacts};
 pub use input::{Input, LegInput, Timer};
 pub use outcome::{ByeType, EndedBy, Ending, LegOutcome, Outcome};
 pub use output::{AddRefusal, CallStatus, Connection, Output, Segment};

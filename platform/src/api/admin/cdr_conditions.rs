@@ -27,6 +27,10 @@ pub(super) struct Conditions {
     pub(super) to: Option<String>,
     /// One of whose legs showed this line number, in any form.
     pub(super) from: Option<String>,
+    /// One of whose legs called the agent of this number (`agentNo`).
+    pub(super) agent: Option<String>,
+    /// One of whose legs came through the queue of this name.
+    pub(super) queue: Option<String>,
     /// One of whose legs was last dialled on this trunk.
     pub(super) trunk: Option<String>,
     /// One of whose legs has this cause.
@@ -112,6 +116,8 @@ impl Conditions {
             to_number: number("to", self.to)?,
             masked_numbers: false,
             from_number: number("from", self.from)?,
+            agent: self.agent,
+            queue: self.queue,
             trunk: self.trunk,
             cause: self.cause.map(|cause| cause.as_str().to_owned()),
             application: self.application.map(ApplicationId::new),
@@ -132,6 +138,8 @@ pub(super) fn described(filter: &CdrFilter) -> serde_json::Value {
         "callType": filter.kind.map(RequestKind::as_str),
         "to": filter.to_number,
         "from": filter.from_number,
+        "agent": filter.agent,
+        "queue": filter.queue,
         "trunk": filter.trunk,
         "cause": filter.cause,
         "result": filter.result,

@@ -75,6 +75,10 @@ struct CallDetailLeg {
     hangup_reason: String,
     /// The final SIP status.
     sip_code: String,
+    /// The number of the agent whose telephone was called.
+    agent_no: String,
+    /// The queue that it came through; notices, captchas and clicks come through none.
+    queue: String,
 }
 
 impl From<CdrObject> for CallDetailRecord {
@@ -114,6 +118,8 @@ impl From<CdrLegObject> for CallDetailLeg {
             cause: leg.cause,
             hangup_reason: leg.hangup_reason,
             sip_code: leg.sip_code,
+            agent_no: leg.agent_no,
+            queue: leg.queue,
         }
     }
 }
@@ -169,10 +175,10 @@ impl CdrsApi {
     ///
     /// The account's conversations that are over, of every kind, newest first, page by page; each once,
     /// at the first of its legs that the conditions pick. Conditions are joined by "and". `requestId`,
-    /// `to`, `from`, `application` and the time are answered from an index, however many records there
-    /// are; the others look at up to 50,000 records a page, give what was found, and say in
-    /// `scannedUntil` how far they came: `nextCursor` goes on from there. Nothing is counted. Needs the
-    /// scope `calls:read`.
+    /// `to`, `agent`, `queue`, `from`, `application` and the time are answered from an index, however
+    /// many records there are; the others look at up to 50,000 records a page, give what was found, and
+    /// say in `scannedUntil` how far they came: `nextCursor` goes on from there. Nothing is counted.
+    /// Needs the scope `calls:read`.
     #[oai(
         path = "/api/v1/cdrs",
         method = "get",
@@ -196,6 +202,10 @@ impl CdrsApi {
         to: Query<Option<String>>,
         /// One of whose legs showed this line number, in any form.
         from: Query<Option<String>>,
+        /// One of whose legs called the agent of this number (`agentNo`).
+        agent: Query<Option<String>>,
+        /// One of whose legs came through the queue of this name.
+        queue: Query<Option<String>>,
         /// One of whose legs was last dialled on this trunk.
         trunk: Query<Option<String>>,
         /// One of whose legs has this cause.
@@ -226,6 +236,8 @@ impl CdrsApi {
             call_type: call_type.0,
             to: to.0,
             from: from.0,
+            agent: agent.0,
+            queue: queue.0,
             trunk: trunk.0,
             cause: cause.0,
             result: result.0,

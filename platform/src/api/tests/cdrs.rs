@@ -95,6 +95,53 @@ async fn records_are_searched_by_every_condition() {
     assert_eq!(got.status, StatusCode::NOT_FOUND);
 }
 
+/// RESOLUTIONS, CDR push, re-push, batch push, query: by agent and queue.
+#[tokio::test]
+async fn a_click_is_found_by_the_agents_whose_telephones_it_called() {
+    let (world, _talks) = open().await;
+    // (an agent who joins, its telephone, maskedCallee, agentNo of the next click's caller and callee)
+    let cases = [
+        ("1001", "+86 138 0010 0001", false, ["1001", ""]),
+        ("1002", "13800100002", false, ["1001", "1002"]),
+        ("1003", "13800100003", true, ["1001", ""]),
+        ("1004", "13800100001", false, ["", "1002"]),
+    ];
+    let mut clicks = Vec::new();
+    for (agent, phone, is_masked, expected) in cases {
+        let path = format!("/api/v1/agents/{agent}");
+        let got = ask(&world, Method::PUT, &path, json!({ "pstn_number": phone })).await;
+        assert!(got.status.is_success(), "{}", got.text);
+        let click = clicked(&world, &json!({ "maskedCallee": is_masked })).await;
+        finished(&world, &click).await;
+        let legs = &world.read(&format!("/api/v1/cdrs/{click}")).await.body["cdrs"];
+        assert_eq!([&legs[1]["agentNo"], &legs[0]["agentNo"]], expected, "with {agent}");
+        clicks.push(click);
+    }
+    let searches: [(&str, &[usize]); 4] = [
+        ("agent=1001", &[2, 1, 0]),
+        ("agent=1002", &[3, 1]),
+        ("agent=1004", &[]),
+        ("queue=sales", &[]),
+    ];
+    for (query, expected) in searches {
+        let expected: Vec<&str> = expected.iter().map(|n| clicks[*n].as_str()).collect();
+        assert_eq!(
+            listed(&world.read(&format!("/api/v1/cdrs?{query}")).await),
+            expected,
+            "{query}"
+        );
+    }
+
+    let order = json!({ "format": "csv", "conditions": { "agent": "1002" } });
+    let got = ask(&world, Method::POST, "/api/v1/cdr-exports", order).await;
+    assert_eq!(got.body["conditions"], json!({ "agent": "1002" }), "{}", got.text);
+    write_due(&world.app, &Pace::default()).await.unwrap();
+    let file = format!("/api/v1/cdr-exports/{}/file", got.body["id"].as_str().unwrap());
+    let file = world.read(&file).await.text;
+    let agents: Vec<&str> = file.lines().filter_map(|line| line.rsplit(',').nth(1)).collect();
+    assert_eq!(agents, ["agentNo", "1002", "", "1002", "1001"], "{file}");
+}
+
 #[tokio::test]
 async fn an_export_is_ordered_followed_and_downloaded() {
     let (world, _talks) = open().await;

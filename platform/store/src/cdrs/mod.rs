@@ -39,6 +39,12 @@ pub struct CdrFilter {
     /// One of whose legs showed this line number.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from_number: Option<String>,
+    /// One of whose legs called the agent of this number (`agentNo`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub agent: Option<String>,
+    /// One of whose legs came through the queue of this name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
     /// One of whose legs was last dialled on this trunk.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trunk: Option<String>,
@@ -93,6 +99,8 @@ pub struct Found {
 enum Driver {
     Request,
     To,
+    Agent,
+    Queue,
     From,
     Application,
     /// None: the account's calls in order.
@@ -105,6 +113,10 @@ impl CdrFilter {
             Driver::Request
         } else if self.to_number.is_some() {
             Driver::To
+        } else if self.agent.is_some() {
+            Driver::Agent
+        } else if self.queue.is_some() {
+            Driver::Queue
         } else if self.from_number.is_some() {
             Driver::From
         } else if self.application.is_some() {
@@ -118,6 +130,8 @@ impl CdrFilter {
     fn picks_legs(&self) -> bool {
         self.to_number.is_some()
             || self.from_number.is_some()
+            || self.agent.is_some()
+            || self.queue.is_some()
             || self.trunk.is_some()
             || self.cause.is_some()
     }
@@ -232,7 +246,7 @@ pub async fn plan(
 const COLUMNS: &str = "c.call_id, c.conversation_id, c.request_id, c.account, c.application, \
     c.kind, c.from_number, c.to_number, c.trunk, c.started_at, c.ring_at, c.answered_at, \
     c.ended_at, c.duration_s, c.result, c.reason, c.cause, c.fault, c.sip_code, c.q850, \
-    c.input_key, NULL AS figures, c.rule, c.leg, c.bye_type, c.hangup_reason";
+    c.input_key, NULL AS figures, c.rule, c.leg, c.bye_type, c.hangup_reason, c.agent, c.queue";
 
 fn number(count: u64) -> Value {
     i64::try_from(count).unwrap_or(i64::MAX).into()

@@ -60,6 +60,8 @@ impl Text {
         let driven = match driver {
             Driver::Request => filter.request_id.as_ref().map(|id| ("request_id", id.as_str())),
             Driver::To => filter.to_number.as_deref().map(|number| ("to_number", number)),
+            Driver::Agent => filter.agent.as_deref().map(|agent| ("agent", agent)),
+            Driver::Queue => filter.queue.as_deref().map(|queue| ("queue", queue)),
             Driver::From => filter.from_number.as_deref().map(|number| ("from_number", number)),
             Driver::Application => {
                 filter.application.as_ref().map(|id| ("application", id.as_str()))
@@ -134,6 +136,8 @@ impl Text {
         let columns = [
             ("to_number", filter.to_number.as_deref().filter(|_| !driven(Driver::To))),
             ("from_number", filter.from_number.as_deref().filter(|_| !driven(Driver::From))),
+            ("agent", filter.agent.as_deref().filter(|_| !driven(Driver::Agent))),
+            ("queue", filter.queue.as_deref().filter(|_| !driven(Driver::Queue))),
             ("trunk", filter.trunk.as_deref()),
             ("cause", filter.cause.as_deref()),
         ];

@@ -32,6 +32,8 @@ pub(crate) struct Model {
     pub(crate) leg: i16,
     pub(crate) bye_type: Option<i16>,
     pub(crate) hangup_reason: Option<String>,
+    pub(crate) agent: Option<String>,
+    pub(crate) queue: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -27,6 +27,7 @@ mod m20261221_000022_letters;
 mod m20261223_000023_export_notices;
 mod m20261223_000024_delivery_order;
 mod m20261223_000025_campaign_retries;
+mod m20261224_000026_cdr_agents;
 mod table;
 
 /// An arbitrary number that every Yunling process locks while it migrates on PostgreSQL.
@@ -60,6 +61,7 @@ impl MigratorTrait for Migrator {
             Box::new(m20261223_000023_export_notices::Migration),
             Box::new(m20261223_000024_delivery_order::Migration),
             Box::new(m20261223_000025_campaign_retries::Migration),
+            Box::new(m20261224_000026_cdr_agents::Migration),
         ]
     }
 }

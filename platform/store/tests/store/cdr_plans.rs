@@ -11,14 +11,17 @@ use crate::{
     rows::{NOON, account},
 };
 
-/// 20,000 calls of `a`, a second apart, to a thousand numbers, for two applications.
+/// 20,000 calls of `a`, a second apart, to a thousand numbers, for two applications; half of them
+/// of ten agents in four queues.
 const CALLS: &str = "INSERT INTO \"call\" (call_id, conversation_id, request_id, account, \
-    application, kind, from_number, to_number, started_at, ended_at, duration_s, result, cause, leg) \
+    application, kind, from_number, to_number, started_at, ended_at, duration_s, result, cause, leg, \
+    agent, queue) \
     WITH RECURSIVE numbers (n) AS (SELECT CAST(10000 AS BIGINT) UNION ALL SELECT n + 1 FROM numbers WHERE n < 29999) \
     SELECT 'CA' || n, 'CV' || n, 'RQ' || n / 10, 'a', \
         CASE WHEN n % 3 = 0 THEN 'other' ELSE 'app' END, 'notice', '+8610' || n % 10, \
         '+86138' || n % 1000, CAST(1790000000000000 AS BIGINT) + n * 1000000, \
-        CAST(1790000000000000 AS BIGINT) + n * 1000000, 0, n % 2, 'completed', 0 FROM numbers";
+        CAST(1790000000000000 AS BIGINT) + n * 1000000, 0, n % 2, 'completed', 0, \
+        CASE WHEN n % 2 = 0 THEN '10' || n % 20 END, CASE WHEN n % 2 = 0 THEN 'q' || n % 8 END FROM numbers";
 
 fn some(text: &str) -> Option<String> {
     Some(text.to_owned())
@@ -32,6 +35,8 @@ fn indexed() -> Vec<(CdrFilter, &'static str)> {
     vec![
         (any(), "account_started_at_call_id"),
         (CdrFilter { started: late, ..any() }, "account_started_at_call_id"),
+        (CdrFilter { agent: some("1010"), ..any() }, "account_agent_started_at_call_id"),
+        (CdrFilter { queue: some("q2"), ..any() }, "account_queue_started_at_call_id"),
         (
             CdrFilter { to_number: to_number.clone(), ..any() },
             "account_to_number_started_at_call_id",

@@ -58,6 +58,8 @@ async fn forty(store: &Store) {
                 .map(|seq| Cdr {
                     kind: RequestKind::Click,
                     bye_type: Some(bye_type),
+                    agent: ((n + seq) % 4 != 0).then(|| format!("100{}", (n + seq) % 2)),
+                    queue: (seq > 0).then(|| if n < 20 { "sales" } else { "help" }.to_owned()),
                     cause: if seq == 2 { "failed" } else { "completed" }.to_owned(),
                     // A range of time may begin between a conversation's legs.
                     ..leg(
@@ -87,12 +89,16 @@ fn expected(legs: &[Cdr], filter: &CdrFilter) -> Vec<String> {
     };
     let picks_legs = filter.to_number.is_some()
         || filter.from_number.is_some()
+        || filter.agent.is_some()
+        || filter.queue.is_some()
         || filter.trunk.is_some()
         || filter.cause.is_some();
     let fits = |leg: &Cdr| {
         let answered = leg.bye_type.map_or(leg.result == 0, |bye_type| bye_type.number() >= 3);
         given(&filter.to_number, Some(&leg.to_number))
             && given(&filter.from_number, Some(&leg.from_number))
+            && given(&filter.agent, leg.agent.as_deref())
+            && given(&filter.queue, leg.queue.as_deref())
             && given(&filter.trunk, leg.trunk.as_deref())
             && given(&filter.cause, Some(&leg.cause))
             && filter.application.as_ref().is_none_or(|want| leg.application == *want)
@@ -128,6 +134,11 @@ fn filters() -> Vec<CdrFilter> {
         CdrFilter { application: Some(ApplicationId::new("other")), ..any() },
         CdrFilter { request_id: Some(RequestId::new("RQ7")), ..any() },
         CdrFilter { started: early, ..any() },
+        CdrFilter { agent: some("1000"), ..any() },
+        CdrFilter { agent: some("1001"), ..any() },
+        CdrFilter { queue: some("sales"), ..any() },
+        CdrFilter { agent: some("1001"), queue: some("help"), ..any() },
+        CdrFilter { to_number: some("+861"), agent: some("1001"), ..any() },
         CdrFilter { trunk: some("rare"), ..any() },
         CdrFilter { cause: some("failed"), ..any() },
         CdrFilter { kind: Some(RequestKind::Click), ..any() },

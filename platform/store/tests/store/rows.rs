@@ -135,6 +135,8 @@ pub(crate) fn ending(attempt: &Attempt) -> Ending {
             leg: 0,
             bye_type: None,
             hangup_reason: None,
+            agent: None,
+            queue: None,
         }],
         conversation: Some(NewConversation {
             id: queued.conversation_id.clone(),

@@ -1,7 +1,7 @@
 use yunling_domain::cdr::CdrObject;
 
 /// How many there are.
-const COLUMNS: usize = 25;
+const COLUMNS: usize = 27;
 
 /// The columns of a table of legs: what belongs to a conversation stands in each of its rows.
 pub(super) const NAMES: [&str; COLUMNS] = [
@@ -30,6 +30,8 @@ pub(super) const NAMES: [&str; COLUMNS] = [
     "userData",
     "recordingUrl",
     "recordingDuration",
+    "agentNo",
+    "queue",
 ];
 
 /// Columns that people add up.
@@ -66,6 +68,8 @@ pub(super) fn rows(record: &CdrObject) -> impl Iterator<Item = [&str; COLUMNS]> 
             &record.user_data,
             &record.recording_url,
             &record.recording_duration,
+            &leg.agent_no,
+            &leg.queue,
         ]
     })
 }
