@@ -363,13 +363,15 @@ fn most_at_once(events: &[Value]) -> i32 {
     up.max().unwrap_or_default()
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_trunk_has_no_more_calls_from_two_nodes_than_from_one() {
-    let server = Server::start().await;
+/// One node, and a trunk of six lines.
+async fn six_lines(server: &Server) -> World {
     let narrow = |tenant: &mut Value| tenant["trunks"][0]["max_calls"] = json!(6);
     let settings = on(&server.database().await);
-    let plan = Plan { settings, tenant: Some(&narrow), ..Plan::default() };
-    let world = World::start(plan).await;
+    World::start(Plan { settings, tenant: Some(&narrow), ..Plan::default() }).await
+}
+
+/// A second node, of which the first has heard.
+async fn joined(world: &World) -> Node {
     let tenant = std::fs::read(world.node.folder().join("tenant.yaml")).unwrap();
     let tenant: Value = serde_json::from_slice(&tenant).unwrap();
     let beside = Node::start_beside(&world.node, "10001", &tenant).await;
@@ -378,6 +380,32 @@ async fn a_trunk_has_no_more_calls_from_two_nodes_than_from_one() {
         assert!(Instant::now() < deadline, "the other node is not heard of");
         tokio::time::sleep(LOOK).await;
     }
+    beside
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_that_joins_waits_for_the_lines_that_another_holds() {
+    let server = Server::start().await;
+    let world = six_lines(&server).await;
+    let to: Vec<String> = (0..6).map(|n| format!("139{n:06}00")).collect();
+    for to in &to {
+        world.api.notice(to, &long_contents()).await;
+        world.carrier().wait_for(to, "invite").await;
+    }
+    let beside = joined(&world).await;
+    for n in 0..3 {
+        beside.api().notice(&format!("138{n:06}00"), &json!({})).await;
+    }
+    world.customer.wait_for_count(9, 2 * PATIENCE).await;
+    let events = world.carrier().events();
+    assert_eq!((phones(&events).len(), most_at_once(&events)), (9, 6));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_trunk_has_no_more_calls_from_two_nodes_than_from_one() {
+    let server = Server::start().await;
+    let world = six_lines(&server).await;
+    let beside = joined(&world).await;
     let mut notices = Notices::new();
     for _ in 0..8 {
         notices.post(&world.api, 1);

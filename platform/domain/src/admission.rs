@@ -9,6 +9,8 @@ const MICROS_PER_S: i64 = 1_000_000;
 /// a dispatcher that wakes a little late catches up, and a trunk still sees hardly more than its
 /// rate in any second.
 const BURST_DIVISOR: u32 = 10;
+/// No node's part of the calls at once is less: a click needs them.
+const LEAST_CALLS: u32 = 2;
 
 /// What an account or a trunk may have; absent: without limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -62,9 +64,20 @@ impl Part {
             (up_to(limit, self.place + 1) - up_to(limit, self.place)).max(limit.min(least))
         };
         Limits {
-            max_calls: limits.max_calls.map(|limit| share(limit, 2)),
+            max_calls: limits.max_calls.map(|limit| share(limit, LEAST_CALLS)),
             max_cps: limits.max_cps.map(|limit| share(limit, 1)),
         }
+    }
+
+    /// The same while the other nodes have `elsewhere` calls up: one that dialled alone until now has more
+    /// than its part, and those lines are nobody else's before the calls have ended. Where parts add up to
+    /// more than the limit the others might never leave any, so nobody waits for them.
+    #[must_use]
+    pub fn share_beside(self, limits: Limits, elsewhere: u32) -> Limits {
+        let share = self.share(limits);
+        let kept = limits.max_calls.filter(|limit| limit / LEAST_CALLS >= self.of);
+        let left = kept.map_or(u32::MAX, |limit| limit.saturating_sub(elsewhere));
+        Limits { max_calls: share.max_calls.map(|part| part.min(left)), ..share }
     }
 }
 

@@ -23,18 +23,51 @@ enum Holder {
 }
 
 /// The gauges.
+#[derive(Default)]
 pub(crate) struct Admission {
     gauges: Mutex<HashMap<Holder, Gauge>>,
     /// What this node may have of every limit.
-    part: Mutex<Part>,
+    sharing: Mutex<Sharing>,
     /// Told whenever a permit comes back: calls that waited may start.
     pub(super) released: tokio::sync::Notify,
 }
 
-impl Default for Admission {
+/// This node among those that dial.
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Sharing {
+    part: Part,
+    /// Calls that the others had up at the last look.
+    elsewhere: HashMap<Holder, u32>,
+}
+
+impl Default for Sharing {
     fn default() -> Self {
-        let (gauges, released) = (Mutex::default(), tokio::sync::Notify::new());
-        Self { gauges, part: Mutex::new(Part::WHOLE), released }
+        Self::new(Part::WHOLE)
+    }
+}
+
+impl Sharing {
+    pub(super) fn new(part: Part) -> Self {
+        Self { part, elsewhere: HashMap::new() }
+    }
+
+    /// Counts calls of another node. `above` is the account above a sub-account.
+    pub(super) fn count(
+        &mut self,
+        account: &AccountId,
+        above: Option<&AccountId>,
+        trunk: &str,
+        calls: u32,
+    ) {
+        for holder in Holder::of_call(account, above, trunk) {
+            let count = self.elsewhere.entry(holder).or_default();
+            *count = count.saturating_add(calls);
+        }
+    }
+
+    /// What this node may have of a holder's limits.
+    fn own(&self, holder: &Holder, limits: Limits) -> Limits {
+        self.part.share_beside(limits, self.elsewhere.get(holder).copied().unwrap_or_default())
     }
 }
 
@@ -109,11 +142,17 @@ impl Full {
 
 impl Admission {
     /// From now on this node has that part of every limit. Calls that are up stay up.
-    pub(super) fn shares(&self, part: Part) {
-        let before = std::mem::replace(&mut *self.part.lock(), part);
-        if part != before {
-            tracing::info!(nodes = part.of, "limits of calls are shared among the nodes that dial");
-            // What waited may start, where others have gone.
+    pub(super) fn shares(&self, sharing: Sharing) {
+        let mut known = self.sharing.lock();
+        if sharing.part != known.part {
+            tracing::info!(
+                nodes = sharing.part.of,
+                "limits of calls are shared among the nodes that dial"
+            );
+        }
+        if sharing != *known {
+            *known = sharing;
+            // What waited may start, where others have gone or have left lines.
             self.released.notify_one();
         }
     }
@@ -127,13 +166,15 @@ impl Admission {
         share: Share,
         now: Micros,
     ) -> Result<Permit, Full> {
-        let (part, mut wanted) = (*self.part.lock(), Vec::new());
+        let mut wanted = Vec::new();
         for account in accounts {
             let holder = Holder::Account(account.id.as_str().into());
-            wanted.extend(share.of(holder, Holder::AccountBatches, part.share(account.limits)));
+            let limits = self.sharing.lock().own(&holder, account.limits);
+            wanted.extend(share.of(holder, Holder::AccountBatches, limits));
         }
         let holder = Holder::Trunk(Arc::clone(&trunk.name));
-        wanted.extend(share.of(holder, Holder::TrunkBatches, part.share(trunk.limits)));
+        let limits = self.sharing.lock().own(&holder, trunk.limits);
+        wanted.extend(share.of(holder, Holder::TrunkBatches, limits));
         self.take_each(&wanted, now)
     }
 
@@ -145,7 +186,7 @@ impl Admission {
         now: Micros,
     ) -> Result<Permit, Full> {
         let holder = Holder::Trunk(Arc::clone(&trunk.name));
-        let limits = self.part.lock().share(trunk.limits);
+        let limits = self.sharing.lock().own(&holder, trunk.limits);
         self.take_each(&share.of(holder, Holder::TrunkBatches, limits), now)
     }
 
@@ -157,10 +198,7 @@ impl Admission {
         above: Option<&AccountId>,
         trunk: &str,
     ) -> Permit {
-        let accounts = std::iter::once(account).chain(above);
-        let mut held: Vec<Holder> =
-            accounts.map(|account| Holder::Account(account.as_str().into())).collect();
-        held.push(Holder::Trunk(trunk.into()));
+        let held = Holder::of_call(account, above, trunk);
         let mut gauges = self.gauges.lock();
         for holder in &held {
             let gauge =
@@ -230,6 +268,13 @@ impl TrunkLoads for Admission {
 }
 
 impl Holder {
+    /// Those whose lines a call takes.
+    fn of_call(account: &AccountId, above: Option<&AccountId>, trunk: &str) -> Vec<Self> {
+        let accounts = std::iter::once(account).chain(above);
+        let accounts = accounts.map(|account| Self::Account(account.as_str().into()));
+        accounts.chain([Self::Trunk(trunk.into())]).collect()
+    }
+
     /// A trunk's calls as a figure. Accounts have none: figures carry no tenants.
     fn show(&self, calls: u32) {
         if let Self::Trunk(name) = self {

@@ -185,6 +185,7 @@ impl Calls {
 async fn recover(shell: Arc<Shell>, stock_taken: tokio::sync::oneshot::Sender<()>) {
     let interrupted = loop {
         let stock = async {
+            sharing::look(&shell).await?;
             feeder::look(&shell.app, &shell.halted).await?;
             recovery::take_stock(&shell).await
         };

@@ -5,37 +5,46 @@ use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
 use yunling_domain::admission::Part;
-use yunling_domain::{Micros, NodeNumber};
+use yunling_domain::{AccountId, Micros, NodeNumber};
 use yunling_store::StoreError;
+use yunling_store::attempts::platform_side::{LinesTaken, lines_taken};
 use yunling_store::lease::{self, NodeRow};
 
+use super::admission::Sharing;
 use super::shell::Shell;
 
-/// How often it is looked who dials: for so long limits may be exceeded when another node has started.
+/// How often it is looked who dials: for so long a node may take more than its part when another has started.
 const EVERY: Duration = Duration::from_secs(2);
 
-/// Looks who else dials until the node drains. While nobody can tell, it stays as it was.
+/// Looks again and again until the node drains. While nobody can tell, it stays as it was.
 pub(super) async fn watch(shell: Arc<Shell>, draining: CancellationToken) {
-    loop {
+    while draining.run_until_cancelled(tokio::time::sleep(EVERY)).await.is_some() {
         if let Err(error) = look(&shell).await {
             tracing::debug!(%error, "it is not known who else dials");
-        }
-        if draining.run_until_cancelled(tokio::time::sleep(EVERY)).await.is_none() {
-            return;
         }
     }
 }
 
-async fn look(shell: &Shell) -> Result<(), StoreError> {
-    let nodes = lease::list(shell.app.store().reader()).await?;
-    let part = part_of(shell.node, &nodes, shell.app.clock().now());
+/// Finds out who else dials, and which lines they hold. Nothing is to be dialled before the first look.
+pub(super) async fn look(shell: &Shell) -> Result<(), StoreError> {
+    let reader = shell.app.store().reader();
+    let nodes = lease::list(reader).await?;
+    let (part, others) = part_of(shell.node, &nodes, shell.app.clock().now());
+    let taken = lines_taken(reader, &others).await?;
+    let (directory, mut sharing) = (shell.app.directory(), Sharing::new(part));
+    for LinesTaken { account, trunk, calls } in taken {
+        let account = AccountId::new(account);
+        let above = directory.above(&account).map(|above| &above.id);
+        sharing.count(&account, above, &trunk, u32::try_from(calls).unwrap_or(u32::MAX));
+    }
+    shell.admission.shares(sharing);
     metrics::gauge!("yunling_dialling_nodes").set(part.of);
-    shell.admission.shares(part);
     Ok(())
 }
 
-/// Nodes are in the order of their numbers. This one dials, whatever its row says.
-fn part_of(own: NodeNumber, nodes: &[NodeRow], now: Micros) -> Part {
+/// This node's part, and the others that dial. Nodes are in the order of their numbers. This one dials,
+/// whatever its row says.
+fn part_of(own: NodeNumber, nodes: &[NodeRow], now: Micros) -> (Part, Vec<&str>) {
     let own = own.to_string();
     let dials = |row: &&NodeRow| {
         let roles = row.roles.as_deref().unwrap_or("calls");
@@ -44,7 +53,7 @@ fn part_of(own: NodeNumber, nodes: &[NodeRow], now: Micros) -> Part {
     let others: Vec<&str> = nodes.iter().filter(dials).map(|row| row.node.as_str()).collect();
     let before = others.iter().filter(|node| **node < own.as_str()).count();
     let narrow = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
-    Part { place: narrow(before), of: narrow(others.len()).saturating_add(1) }
+    (Part { place: narrow(before), of: narrow(others.len()).saturating_add(1) }, others)
 }
 
 #[cfg(test)]
@@ -71,7 +80,7 @@ mod tests {
         ];
         for (own, place, of) in [("10000", 0, 2), ("10003", 1, 3), ("10004", 1, 2)] {
             let own: NodeNumber = own.parse().unwrap();
-            assert_eq!(part_of(own, &nodes, Micros(5)), Part { place, of }, "{own}");
+            assert_eq!(part_of(own, &nodes, Micros(5)).0, Part { place, of }, "{own}");
         }
     }
 }

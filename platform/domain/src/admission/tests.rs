@@ -189,3 +189,15 @@ fn nodes_have_no_more_together_than_one_has_alone() {
         assert_eq!(calls, parts, "{limit} for {of}");
     }
 }
+
+#[test]
+fn lines_that_another_node_still_holds_are_not_taken() {
+    // (limit, calls of the other node, this one's part)
+    for (limit, elsewhere, part) in
+        [(100, 0, 50), (100, 50, 50), (100, 90, 10), (4, 5, 0), (3, 2, 2)]
+    {
+        let limits = Limits { max_calls: Some(limit), max_cps: None };
+        let share = Part { place: 1, of: 2 }.share_beside(limits, elsewhere);
+        assert_eq!(share.max_calls, Some(part), "{elsewhere} of {limit}");
+    }
+}

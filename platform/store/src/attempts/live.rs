@@ -1,4 +1,4 @@
-//! Calls that are under way, by whom they go to.
+//! Calls that are under way, by whom they go to and by whose lines they take.
 
 use sea_orm::{ConnectionTrait, FromQueryResult};
 use yunling_domain::campaign::PastCall;
@@ -48,4 +48,37 @@ pub async fn under_way_to(
         (CallId::new(row.call_id), row.to_number, call)
     };
     Ok(rows.into_iter().map(call).collect())
+}
+
+/// How many calls of one account are up on one trunk.
+#[derive(Debug, Clone, PartialEq, Eq, FromQueryResult)]
+pub struct LinesTaken {
+    /// Whose calls they are.
+    pub account: String,
+    /// The trunk's name.
+    pub trunk: String,
+    /// How many.
+    pub calls: i64,
+}
+
+/// The lines that calls of these nodes take.
+///
+/// # Errors
+/// Those of a read.
+pub async fn lines_taken(
+    connection: &impl ConnectionTrait,
+    nodes: &[&str],
+) -> Result<Vec<LinesTaken>, StoreError> {
+    if nodes.is_empty() {
+        return Ok(Vec::new());
+    }
+    // The first is the condition of the partial index, word for word.
+    let sql = format!(
+        "SELECT account, trunk, COUNT(*) AS calls FROM attempt WHERE state IN (1, 2, 3) \
+         AND node IN ({}) AND trunk IS NOT NULL AND left_as IS NULL GROUP BY account, trunk",
+        vec!["?"; nodes.len()].join(", ")
+    );
+    let values = nodes.iter().map(|node| (*node).into()).collect();
+    let statement = backend::statement(connection.get_database_backend(), &sql, values);
+    Ok(LinesTaken::find_by_statement(statement).all(connection).await?)
 }

@@ -38,6 +38,7 @@ pub mod platform_side {
     pub use super::{
         claim::{Claim, Claimed, claim_due, queue_lengths},
         held::calls_now,
+        live::{LinesTaken, lines_taken},
         outlook::{Outlook, look},
         recover::{
             GoneNode, Orphaned, ended, gone_nodes, inherit, is_any_dialled_before, orphans,
