@@ -88,7 +88,7 @@ pub async fn run(
             let mut ended = campaign_result(&facts, outcome);
             if let Some(briefing) = briefing.await? {
                 if ended.result == CallResult::Refused
-                    && has_other_line(app, &facts, &briefing.lines)
+                    && has_other_line(app, &facts, &briefing.rules.lines)
                 {
                     ended.result = CallResult::PutBack;
                 }

@@ -1,11 +1,12 @@
 //! What a call of a campaign says, and whether it still may: asked right before it is dialled, so
-//! that a pause, an entry in the do-not-call list or the rest of a caller ID holds for calls that wait for
-//! a line too.
+//! that a pause, an entry in the do-not-call list, narrower hours or the rest of a caller ID hold for calls
+//! that wait for a line too.
 
 use crate::{App, Refusal};
 use serde_json::Value;
+use yunling_domain::Number;
 use yunling_domain::campaign::{
-    CANCELLED_RULE, CampaignContents, Lines, PAUSED_RULE, Rule, Variables,
+    CANCELLED_RULE, CampaignContents, Lines, Opening, PAUSED_RULE, Rule, Rules, Variables,
 };
 use yunling_domain::contents::NoticeSpec;
 use yunling_domain::error_code::{INTERNAL, UNSPEAKABLE};
@@ -47,8 +48,11 @@ pub async fn run(app: &App, attempt: &NewAttempt, spec: Value) -> Result<Brief, 
     if found.is_listed {
         return Ok(Brief::Withhold(Rule::DoNotCall.name()));
     }
-    if rests(app, attempt, &found.lines).await? {
+    if rests(app, attempt, &found.rules.lines).await? {
         return Ok(Brief::Withhold(Rule::CallerIdsRest.name()));
+    }
+    if !is_in_hours(app, attempt, found.rules) {
+        return Ok(Brief::Withhold(Rule::CallingWindow.name()));
     }
     let contents: CampaignContents =
         serde_json::from_value(spec).map_err(|error| unreadable(error.to_string()))?;
@@ -58,6 +62,16 @@ pub async fn run(app: &App, attempt: &NewAttempt, spec: Value) -> Result<Brief, 
         .fill(&variables)
         .map_err(|error| Refusal::new(UNSPEAKABLE).with_detail(error.to_string()))?;
     Ok(Brief::Say(spec))
+}
+
+/// The call's deadline is the end of the hours as they were when it was queued; the operator may have
+/// narrowed them since.
+fn is_in_hours(app: &App, attempt: &NewAttempt, mut rules: Rules) -> bool {
+    let hours = &app.settings().calls.campaign_hours;
+    rules.schedule.keep_within(hours.from, hours.to);
+    Number::parse_dialable(&attempt.to_number).is_ok_and(|to| {
+        matches!(rules.schedule.at(rules.zones.of(&to), app.clock().now()), Opening::Open { .. })
+    })
 }
 
 /// Whether the caller ID that was chosen for the call rests by now: some hundred calls may have waited for

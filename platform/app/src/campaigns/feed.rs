@@ -20,7 +20,9 @@ use yunling_store::campaigns::{Campaign, CampaignState, DueNumber};
 use yunling_store::{BULK_ROWS, DatabaseTransaction, Lane, StoreError, do_not_call};
 
 /// How long a callee's caller ID is remembered: whoever is called once a month, or each quarter, sees the same.
-const STICKY_MS: i64 = 180 * 24 * 3_600_000;
+/// It is looked for in these steps, days: half a year of a daily campaign's calls would hold the writer up.
+const STICKY_DAYS: [i64; 3] = [16, 48, 180];
+const DAY_MS: i64 = 24 * 3_600_000;
 
 /// What was found and done.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -65,17 +67,16 @@ pub async fn run(app: &App) -> Result<Fed, StoreError> {
     }
     let now = app.clock().now();
     // Those whose every number waits take no share from those that have somebody to call.
-    let mut due = Vec::with_capacity(running.len());
+    let mut calling = Vec::with_capacity(running.len());
     for campaign in running {
-        let by = due_by(campaign, now);
-        // Where the operator's hours leave it none, its numbers wait for others; at its end they are done.
-        let has_hours = by > now || !rules_of(app, campaign).schedule.windows.is_empty();
-        if has_hours && has_due(app.store().reader(), &campaign.id, by).await? {
-            due.push(campaign);
+        if !rules_of(app, campaign).schedule.waits_for_hours(now)
+            && has_due(app.store().reader(), &campaign.id, due_by(campaign, now)).await?
+        {
+            calling.push(campaign);
         }
     }
     let waiting = queued(app.store().reader()).await?;
-    let backlogs: Vec<Backlog> = due
+    let backlogs: Vec<Backlog> = calling
         .iter()
         .map(|campaign| Backlog {
             account: campaign.account.clone(),
@@ -85,7 +86,7 @@ pub async fn run(app: &App) -> Result<Fed, StoreError> {
         })
         .collect();
     let turn = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
-    for (campaign, share) in due.into_iter().zip(batch::shares(&backlogs, turn)) {
+    for (campaign, share) in calling.into_iter().zip(batch::shares(&backlogs, turn)) {
         if share > 0 {
             let asked = ask(app, campaign, share, app.clock().now()).await;
             fed.queued += asked.or_else(|error| pass_over(campaign, error).map(|()| 0))?;
@@ -171,17 +172,21 @@ impl Known {
         now: Micros,
     ) -> Result<Self, StoreError> {
         let account = &campaign.account;
-        let callees: Vec<&str> = numbers.iter().map(|number| number.to_number.as_str()).collect();
-        let since = if campaign.rules.lines.sticky {
-            now.plus_ms(-STICKY_MS)
-        } else {
-            Caps::known_since(now)
-        };
-        Ok(Self {
-            listed: do_not_call::among(connection, account, &callees).await?,
-            past: callee_facts::past(connection, account, &callees, since).await?,
-            pool,
-        })
+        let mut callees: Vec<&str> =
+            numbers.iter().map(|number| number.to_number.as_str()).collect();
+        let listed = do_not_call::among(connection, account, &callees).await?;
+        let mut past =
+            callee_facts::past(connection, account, &callees, Caps::known_since(now)).await?;
+        if campaign.rules.lines.sticky {
+            for days in STICKY_DAYS {
+                callees.retain(|to| {
+                    past.get(*to).into_iter().flatten().all(|call| call.from.is_none())
+                });
+                let since = now.plus_ms(-days * DAY_MS);
+                past.extend(callee_facts::past(connection, account, &callees, since).await?);
+            }
+        }
+        Ok(Self { listed, past, pool })
     }
 
     /// The decision about a number.

@@ -128,6 +128,9 @@ fn fate(
     number: &DueNumber,
     now: Micros,
 ) -> Fate {
+    if rules.schedule.waits_for_hours(now) {
+        return Fate::Never { rule: Rule::CallingWindow };
+    }
     let from = match known.decide(rules, to, number, now) {
         Decision::Later { at, rule } => return Fate::Later { at, rule },
         Decision::Never { rule } => return Fate::Never { rule },

@@ -169,6 +169,53 @@ async fn hours_that_the_operator_narrows_hold_for_campaigns_that_run() {
 }
 
 #[tokio::test]
+async fn narrower_hours_hold_for_calls_that_wait_for_a_line() {
+    let mut world = World::open().await;
+    let id = started(&world, &definition(), &list_of(1)).await;
+    fed(&world).await;
+    let usual = world.app.settings().clone();
+    let mut at_night = usual.clone();
+    at_night.calls.campaign_hours.from = "22:00".parse().unwrap();
+    at_night.calls.campaign_hours.to = "23:00".parse().unwrap();
+    world.app = world.reopened_under(at_night).await;
+    let attempt = queued(&world, &id).await.pop().unwrap();
+    let spec = serde_json::to_value(read(&world, &id).await.contents).unwrap();
+    let told = brief::run(&world.app, &attempt.queued, spec).await.unwrap();
+    assert_eq!(told, Brief::Withhold("calling_window"));
+    end(&world, attempt, CallResult::PutBack, Some("calling_window")).await;
+    world.clock.advance_ms(MINUTE_MS);
+    assert_eq!(fed(&world).await.queued, 0);
+    let plan = plan::run(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap();
+    assert_eq!(plan.never, [("calling_window", 1)].into());
+    world.app = world.reopened_under(usual).await;
+    assert_eq!(fed(&world).await.queued, 1, "the hours are back");
+}
+
+#[tokio::test]
+async fn a_callee_sees_the_same_caller_id_for_half_a_year() {
+    let world = World::open().await;
+    world.apply(&TENANT.replace(", applications: [\"22\"]", "")).await.unwrap();
+    let both = ["01080001001", "01080001002"].map(str::to_owned);
+    // (days since the call before, caller IDs of the campaign, shown)
+    let cases = [
+        (0, &both[1..], "+861080001002"),
+        (1, &both[..], "+861080001002"),
+        (30, &both[..], "+861080001002"),
+        (179, &both[..], "+861080001002"),
+        (181, &both[..], "+861080001001"),
+    ];
+    for (days, caller_ids, shown) in cases {
+        world.clock.advance_ms(days * DAY_MS);
+        let rules = Definition { caller_ids: caller_ids.to_vec(), sticky: true, ..definition() };
+        let id = started(&world, &rules, &list_of(1)).await;
+        fed(&world).await;
+        let attempt = queued(&world, &id).await.pop().unwrap();
+        assert_eq!(attempt.queued.from_number.as_deref(), Some(shown), "after {days} days");
+        end(&world, attempt, CallResult::Confirmed, None).await;
+    }
+}
+
+#[tokio::test]
 async fn a_call_that_lost_its_caller_id_gets_another_one() {
     let world = World::open().await;
     world.apply(&TENANT.replace(", applications: [\"22\"]", "")).await.unwrap();

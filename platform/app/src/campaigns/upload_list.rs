@@ -240,8 +240,8 @@ async fn take_in(
     Ok(taken)
 }
 
-/// The campaign is as it was before, without the half of a list. Where that fails too, the next start
-/// does it.
+/// Drops the half of a list; one that it was to replace is gone already. Where that fails too, the next
+/// start does it.
 async fn give_up(app: &App, account: &AccountId, id: &RequestId) {
     let given_up = async {
         tidy(app, id).await?;

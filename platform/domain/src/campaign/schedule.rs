@@ -87,6 +87,11 @@ impl Schedule {
         self.windows.retain(|window| window.from < window.to);
     }
 
+    /// Whether [`Self::keep_within`] has left it no hours before its end: its numbers wait for others then.
+    pub fn waits_for_hours(&self, now: Micros) -> bool {
+        self.windows.is_empty() && self.ends_at.is_none_or(|end| now < end)
+    }
+
     /// Whether somebody in this zone may be called at `now`.
     pub fn at(&self, zone: Tz, now: Micros) -> Opening {
         if self.ends_at.is_some_and(|end| now >= end) {

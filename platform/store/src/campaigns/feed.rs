@@ -8,7 +8,7 @@ use sea_orm::{
     QueryFilter, QueryOrder, QuerySelect, sea_query::Expr,
 };
 use serde_json::Value;
-use yunling_domain::campaign::{LineCall, Lines, NumberResult, PastCall, Rule, Rules, Tries};
+use yunling_domain::campaign::{LineCall, NumberResult, PastCall, Rule, Rules, Tries};
 use yunling_domain::{AccountId, CallId, Micros, RequestId};
 
 use super::{Campaign, CampaignState, call_state, number_state, undialled};
@@ -435,8 +435,8 @@ pub struct Briefing {
     pub userdata: Option<String>,
     /// The account's do-not-call list has its number.
     pub is_listed: bool,
-    /// What its campaign may show, and how it chooses.
-    pub lines: Lines,
+    /// Its campaign's rules.
+    pub rules: Rules,
 }
 
 #[derive(FromQueryResult)]
@@ -478,7 +478,7 @@ pub async fn briefing(
                 variables: row.variables,
                 userdata: row.userdata,
                 is_listed: row.listed > 0,
-                lines: rules.lines,
+                rules,
             })
         })
         .transpose()
