@@ -129,6 +129,14 @@ pub struct Export {
     pub failure: Option<String>,
 }
 
+impl Export {
+    /// Its state for whoever asks: the node that is to delete the file may not have come yet, or work no more.
+    pub fn state_at(&self, now: Micros) -> ExportState {
+        let is_over = self.expires_at.is_some_and(|at| at <= now);
+        if self.state == ExportState::Ready && is_over { ExportState::Expired } else { self.state }
+    }
+}
+
 /// Who writes an export, and until when nobody else may.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Holder {

@@ -18,7 +18,8 @@ pub(super) fn name(export: &Export) -> String {
 /// A fresh link for a caller who may see all that a finished file shows; nothing for others, and
 /// where there is no file.
 pub fn for_caller<S: ScopeKind>(app: &App, caller: &Granted<S>, export: &Export) -> Option<String> {
-    let is_file = export.state == ExportState::Ready && export.ordered.format != ExportFormat::Push;
+    let is_file = export.state_at(app.clock().now()) == ExportState::Ready
+        && export.ordered.format != ExportFormat::Push;
     (is_file && order::may_see(caller, export).is_ok()).then(|| fresh(app, export))
 }
 

@@ -71,10 +71,7 @@ pub async fn of_account<S: ScopeKind>(
 /// `EXPORT_NOT_READY`, `EXPORT_DELETED`, `RANGE_NOT_SATISFIABLE`; `RECORDING_STORE_UNAVAILABLE` where
 /// the file cannot be read now, or lies in a folder of another node.
 pub async fn open(app: &App, export: &Export, range: Option<&str>) -> Result<Download, Refusal> {
-    // Whoever is to delete it may not have come yet, or works no more.
-    let is_over = export.expires_at.is_some_and(|at| at <= app.clock().now());
-    match export.state {
-        ExportState::Ready if is_over => return Err(Refusal::new(EXPORT_DELETED)),
+    match export.state_at(app.clock().now()) {
         ExportState::Ready if export.ordered.format != ExportFormat::Push => {}
         ExportState::Expired | ExportState::Cancelled => {
             return Err(Refusal::new(EXPORT_DELETED));

@@ -125,7 +125,7 @@ impl CdrExport {
         Self {
             url: exports::link_for(app, caller, &export),
             format: export.ordered.format.into(),
-            state: export.state.as_str().to_owned(),
+            state: export.state_at(app.clock().now()).as_str().to_owned(),
             conditions: Any(described(&export.ordered.filter)),
             schedule_id: export.ordered.schedule,
             notify_application: export.ordered.tells.map(|application| application.to_string()),
