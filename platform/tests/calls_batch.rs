@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 use support::phones::{assert_nobody_was_called_twice, phones};
+use support::tenant::{ACCOUNT, APPID};
 use support::world::{Plan, World};
 use support::{PATIENCE, batch};
 
@@ -158,7 +159,16 @@ async fn a_batch_is_paused_resumed_and_cancelled() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn captchas_find_a_line_that_batches_leave_and_batches_go_side_by_side() {
-    let plan = Plan { tenant: Some(&lines(10)), ..Plan::default() };
+    let two_tenants = |document: &mut Value| {
+        lines(10)(document);
+        let mut other = document["accounts"][0].clone();
+        other["sid"] = json!("other");
+        other["token"] = json!("f".repeat(32));
+        other["caller_ids"] = json!([{ "number": "01080009009", "trunks": ["carrier-a"] }]);
+        other["applications"][0]["sid"] = json!("theirs");
+        document["accounts"].as_array_mut().unwrap().push(other);
+    };
+    let plan = Plan { tenant: Some(&two_tenants), ..Plan::default() };
     let world = World::start(plan).await;
     let api = &world.api;
     let fields = json!({ "contents": [{ "type": "voice", "content": "prompt1.wav" }], "times": 3 });
@@ -170,13 +180,22 @@ async fn captchas_find_a_line_that_batches_leave_and_batches_go_side_by_side() {
     batch::wait_until(api, &first, "running", PATIENCE, full).await;
     batch::wait_until(api, &second, "running beside it", PATIENCE, full).await;
 
-    let body = json!({ "appid": support::tenant::APPID, "to": "13900000000", "code": "7Kq2" });
-    let path = format!("/Accounts/{}/VoiceCaptchas", support::tenant::ACCOUNT);
-    let reply = api.send(reqwest::Method::POST, &path, Some(&body)).await.body;
-    assert_eq!(reply["statusmsg"], "提交成功", "{reply}");
-    let result = world.customer.wait_for_result(reply["requestid"].as_str().unwrap()).await;
-    assert_eq!(result.field("result"), "0", "{:?}", result.json());
-    assert!(result.json().get("inputkey").is_none(), "{:?}", result.json());
+    let other = api.of_account("other", &"f".repeat(32));
+    for (api, account, appid) in [(api, ACCOUNT, APPID), (&other, "other", "theirs")] {
+        let body = json!({ "appid": appid, "to": "13900000000", "code": "7Kq2" });
+        let path = format!("/Accounts/{account}/VoiceCaptchas");
+        let reply = api.send(reqwest::Method::POST, &path, Some(&body)).await.body;
+        assert_eq!(reply["statusmsg"], "提交成功", "{reply}");
+        let request = reply["requestid"].as_str().unwrap();
+        let result = world.customer.wait_for_result(request).await;
+        assert_eq!(result.field("result"), "0", "{:?}", result.json());
+        assert!(result.json().get("inputkey").is_none(), "{:?}", result.json());
+        let story = api.get(&format!("/api/v1/conversations/{request}/timeline")).await.body;
+        let tells = |kind: &str| {
+            story["events"].as_array().unwrap().iter().any(|event| event["kind"] == kind)
+        };
+        assert!(tells("dialling") && !tells("queued"), "it waited for a line: {story}");
+    }
     let left = batch::read(api, &second).await;
     assert!(left["counts"]["waiting"].as_u64() > Some(20), "the batches were over: {left}");
     for id in [first, second] {

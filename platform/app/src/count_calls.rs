@@ -5,7 +5,7 @@ use yunling_store::call_counts::platform_side::{add_up, purge};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
 
 /// How long counts are kept.
-const KEEP_MS: i64 = 400 * 24 * 3_600 * 1_000;
+const KEEP_DAYS: i64 = 400;
 
 /// Adds everything up, in bulk turns, so that no call waits for it. Gives how many rows.
 ///
@@ -24,7 +24,7 @@ pub async fn run(app: &App) -> Result<u64, StoreError> {
             break;
         }
     }
-    let before = app.clock().now().plus_ms(-KEEP_MS);
+    let before = app.clock().now().plus_days(-KEEP_DAYS);
     writer
         .write_patiently(Lane::Bulk, move |tx| {
             Box::pin(async move { purge(tx, before, turn).await })

@@ -12,7 +12,7 @@ const TURN: u64 = 200;
 const TURNS: u32 = 100;
 /// So long a row that says what was exported is kept at most, once the file is gone. It has the numbers
 /// that were searched for.
-const ROW_MS: i64 = 90 * 24 * 3_600 * 1_000;
+const ROW_DAYS: i64 = 90;
 
 /// Deletes the files of exports whose time is over; their rows stay for a while and say so. And what lies
 /// in the folder and is of no more use to any node. Gives how many exports.
@@ -35,7 +35,7 @@ pub async fn expire(app: &App) -> Result<u64, StoreError> {
     for (account, before) in expire_cdrs::ends(app).await? {
         forget(app, Some(&account), before).await?;
     }
-    forget(app, None, now.plus_ms(-ROW_MS)).await?;
+    forget(app, None, now.plus_days(-ROW_DAYS)).await?;
     Ok(expired)
 }
 
