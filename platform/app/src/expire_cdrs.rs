@@ -7,7 +7,6 @@ use yunling_store::cdrs::platform_side;
 use yunling_store::credentials::platform_side::deleted_accounts;
 use yunling_store::{Cursor, Lane, StoreError};
 
-const DAY_MS: i64 = 24 * 3_600 * 1_000;
 /// Calls of one turn: with their stories, callbacks and requests some 500 rows.
 const TURN: u64 = 100;
 
@@ -32,7 +31,7 @@ pub async fn run(app: &App) -> Result<u64, StoreError> {
 /// The database cannot be read.
 pub(crate) async fn ends(app: &App) -> Result<Vec<(AccountId, Micros)>, StoreError> {
     let (directory, now) = (app.directory(), app.clock().now());
-    let before = |days: u32| now.plus_ms(-i64::from(days) * DAY_MS);
+    let before = |days: u32| now.plus_days(-i64::from(days));
     let said =
         directory.accounts().filter_map(|account| Some((&account.id, account.cdr_keep_days?)));
     let mut ends: Vec<_> = said.map(|(account, days)| (account.clone(), before(days))).collect();

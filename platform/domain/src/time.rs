@@ -24,6 +24,12 @@ impl Micros {
         Self(self.0.saturating_add(ms.saturating_mul(MICROS_PER_MS)))
     }
 
+    /// The same in days of 24 hours, whatever a zone's clocks do.
+    #[must_use]
+    pub const fn plus_days(self, days: i64) -> Self {
+        self.plus_ms(days.saturating_mul(24 * 3_600_000))
+    }
+
     /// Whole milliseconds from `earlier` to this instant; negative where it is the later one.
     pub const fn ms_since(self, earlier: Self) -> i64 {
         self.0.saturating_sub(earlier.0) / MICROS_PER_MS

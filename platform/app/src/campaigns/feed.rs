@@ -22,7 +22,6 @@ use yunling_store::{BULK_ROWS, DatabaseTransaction, Lane, StoreError, do_not_cal
 /// How long a callee's caller ID is remembered: whoever is called once a month, or each quarter, sees the same.
 /// It is looked for in these steps, days: half a year of a daily campaign's calls would hold the writer up.
 const STICKY_DAYS: [i64; 3] = [16, 48, 180];
-const DAY_MS: i64 = 24 * 3_600_000;
 
 /// What was found and done.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -182,7 +181,7 @@ impl Known {
                 callees.retain(|to| {
                     past.get(*to).into_iter().flatten().all(|call| call.from.is_none())
                 });
-                let since = now.plus_ms(-days * DAY_MS);
+                let since = now.plus_days(-days);
                 past.extend(callee_facts::past(connection, account, &callees, since).await?);
             }
         }

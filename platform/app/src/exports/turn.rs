@@ -29,7 +29,6 @@ const CALLS_MS: i64 = 30_000;
 const ANEW_MS: i64 = 120_000;
 /// An export that has come no further for so long has failed.
 const GIVE_UP_MS: i64 = 24 * 3_600 * 1_000;
-const DAY_MS: i64 = 24 * 3_600 * 1_000;
 /// The queue under which an operator sees exports.
 pub const QUEUE: &str = "exports";
 /// Why an export has failed that is held.
@@ -172,7 +171,7 @@ async fn one_turn(
             let now = app.clock().now();
             let end = ExportEnd {
                 at: now,
-                expires_at: Some(now.plus_ms(keep_days * DAY_MS)),
+                expires_at: Some(now.plus_days(keep_days)),
                 in_objects,
                 failure: None,
             };

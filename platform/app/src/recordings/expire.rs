@@ -5,7 +5,6 @@ use yunling_domain::{AccountId, ApplicationId, Micros, RecordingId};
 use yunling_store::recordings::{self, Recording, RecordingPlace, platform_side};
 use yunling_store::{Lane, StoreError};
 
-const DAY_MS: i64 = 24 * 3_600 * 1_000;
 /// Recordings that are looked at in one turn.
 const TURN: u64 = 200;
 
@@ -28,7 +27,7 @@ pub async fn expire(app: &App, place: RecordingPlace) -> Result<u64, StoreError>
         }
     }
     let longest_days = own.iter().map(|(_, _, days)| *days).max().unwrap_or(0).max(usual_days);
-    let before = |days: u32| now.plus_ms(-i64::from(days) * DAY_MS);
+    let before = |days: u32| now.plus_days(-i64::from(days));
     let mut deleted = delete_before(app, place, before(longest_days), None).await?;
     for (account, application, days) in own.iter().filter(|(_, _, days)| *days < longest_days) {
         deleted += delete_before(app, place, before(*days), Some((account, application))).await?;

@@ -12,7 +12,6 @@ use yunling_store::{BULK_ROWS, Lane, StoreError};
 const ROWS: usize = 200;
 /// How long exchanges are gathered for one write.
 const GATHER: Duration = Duration::from_millis(500);
-const DAY_MS: i64 = 24 * 3_600 * 1_000;
 
 /// Writes what is noted, for as long as the node lives. The first who asks does; where the settings keep
 /// no log it ends at once, and what is noted is dropped.
@@ -65,7 +64,7 @@ fn row(app: &App, pace: &mut Pace, exchange: Exchange) -> Option<ApiRequest> {
 /// The database cannot be written.
 pub async fn expire(app: &App) -> Result<u64, StoreError> {
     let days = i64::from(app.settings().request_log.keep_days);
-    let before = app.clock().now().plus_ms(-days * DAY_MS);
+    let before = app.clock().now().plus_days(-days);
     let turn = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
     let mut deleted = 0;
     loop {
