@@ -712,6 +712,9 @@ pub struct CallDay {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallDetailLeg {
+    /// The number of the agent whose telephone was called.
+    #[serde(rename = "agentNo")]
+    pub agent_no: String,
     #[serde(rename = "answerTime")]
     pub answer_time: String,
     /// From `0`; of a click `0` is the caller and `1` the callee.
@@ -727,6 +730,8 @@ pub struct CallDetailLeg {
     pub from: String,
     #[serde(rename = "hangupReason")]
     pub hangup_reason: String,
+    /// The queue that it came through; notices, captchas and clicks come through none.
+    pub queue: String,
     #[serde(rename = "ringTime")]
     pub ring_time: String,
     /// The final SIP status.
@@ -1366,6 +1371,9 @@ pub struct CaptchaRequest {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CdrConditions {
+    /// One of whose legs called the agent of this number (`agentNo`).
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub agent: Option<String>,
     /// Of this application.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub application: Option<String>,
@@ -1381,6 +1389,9 @@ pub struct CdrConditions {
     /// One of whose legs showed this line number, in any form.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
+    /// One of whose legs came through the queue of this name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
     /// Of this request.
     #[serde(rename = "requestId", skip_serializing_if = "Option::is_none")]
     pub request_id: Option<String>,

@@ -1673,6 +1673,8 @@ class Operations:
         call_type: t.CallType | None = None,
         to: str | None = None,
         from_: str | None = None,
+        agent: str | None = None,
+        queue: str | None = None,
         trunk: str | None = None,
         cause: t.CallCause | None = None,
         result: int | None = None,
@@ -1686,16 +1688,18 @@ class Operations:
 
         The account's conversations that are over, of every kind, newest first, page by page; each once,
         at the first of its legs that the conditions pick. Conditions are joined by "and". `requestId`,
-        `to`, `from`, `application` and the time are answered from an index, however many records there
-        are; the others look at up to 50,000 records a page, give what was found, and say in
-        `scannedUntil` how far they came: `nextCursor` goes on from there. Nothing is counted. Needs the
-        scope `calls:read`.
+        `to`, `agent`, `queue`, `from`, `application` and the time are answered from an index, however
+        many records there are; the others look at up to 50,000 records a page, give what was found, and
+        say in `scannedUntil` how far they came: `nextCursor` goes on from there. Nothing is counted.
+        Needs the scope `calls:read`.
 
         :param application: Of this application.
         :param request_id: Of this request.
         :param call_type: Of this kind.
         :param to: One of whose legs called this number, in any form: a click's caller or callee.
         :param from_: One of whose legs showed this line number, in any form.
+        :param agent: One of whose legs called the agent of this number (`agentNo`).
+        :param queue: One of whose legs came through the queue of this name.
         :param trunk: One of whose legs was last dialled on this trunk.
         :param cause: One of whose legs has this cause.
         :param result: 0 the callee answered, 1 not.
@@ -1709,7 +1713,7 @@ class Operations:
             "cdrs",
             "GET",
             "/api/v1/cdrs",
-            query={"application": application, "requestId": request_id, "callType": call_type, "to": to, "from": from_, "trunk": trunk, "cause": cause, "result": result, "byeType": bye_type, "since": since, "until": until, "limit": limit, "cursor": cursor},
+            query={"application": application, "requestId": request_id, "callType": call_type, "to": to, "from": from_, "agent": agent, "queue": queue, "trunk": trunk, "cause": cause, "result": result, "byeType": bye_type, "since": since, "until": until, "limit": limit, "cursor": cursor},
         )
 
     def push_cdrs(

@@ -526,6 +526,8 @@ class CallDay(TypedDict):
 CallDetailLeg = TypedDict(
     "CallDetailLeg",
     {
+        # The number of the agent whose telephone was called.
+        "agentNo": 'str',
         "answerTime": 'str',
         # From `0`; of a click `0` is the caller and `1` the callee.
         "callSeq": 'str',
@@ -537,6 +539,8 @@ CallDetailLeg = TypedDict(
         # The line number shown.
         "from": 'str',
         "hangupReason": 'str',
+        # The queue that it came through; notices, captchas and clicks come through none.
+        "queue": 'str',
         "ringTime": 'str',
         # The final SIP status.
         "sipCode": 'str',
@@ -1007,6 +1011,8 @@ CaptchaRequest = TypedDict(
 CdrConditions = TypedDict(
     "CdrConditions",
     {
+        # One of whose legs called the agent of this number (`agentNo`).
+        "agent": 'NotRequired[str]',
         # Of this application.
         "application": 'NotRequired[str]',
         # Click-to-call that ended so, 0 to 5.
@@ -1017,6 +1023,8 @@ CdrConditions = TypedDict(
         "cause": 'NotRequired[CallCause]',
         # One of whose legs showed this line number, in any form.
         "from": 'NotRequired[str]',
+        # One of whose legs came through the queue of this name.
+        "queue": 'NotRequired[str]',
         # Of this request.
         "requestId": 'NotRequired[str]',
         # 0 the callee answered, 1 not.

@@ -1846,10 +1846,10 @@ export class Operations {
    *
    * The account's conversations that are over, of every kind, newest first, page by page; each once,
    * at the first of its legs that the conditions pick. Conditions are joined by "and". `requestId`,
-   * `to`, `from`, `application` and the time are answered from an index, however many records there
-   * are; the others look at up to 50,000 records a page, give what was found, and say in
-   * `scannedUntil` how far they came: `nextCursor` goes on from there. Nothing is counted. Needs the
-   * scope `calls:read`.
+   * `to`, `agent`, `queue`, `from`, `application` and the time are answered from an index, however
+   * many records there are; the others look at up to 50,000 records a page, give what was found, and
+   * say in `scannedUntil` how far they came: `nextCursor` goes on from there. Nothing is counted.
+   * Needs the scope `calls:read`.
    */
   listCdrs(
     parameters?: {
@@ -1863,6 +1863,10 @@ export class Operations {
       to?: string;
       /** One of whose legs showed this line number, in any form. */
       from?: string;
+      /** One of whose legs called the agent of this number (`agentNo`). */
+      agent?: string;
+      /** One of whose legs came through the queue of this name. */
+      queue?: string;
       /** One of whose legs was last dialled on this trunk. */
       trunk?: string;
       /** One of whose legs has this cause. */

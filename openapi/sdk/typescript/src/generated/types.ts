@@ -548,6 +548,8 @@ export interface CallDay {
 
 /** A leg of a call detail record. */
 export interface CallDetailLeg {
+  /** The number of the agent whose telephone was called. */
+  agentNo: string;
   answerTime: string;
   /** From `0`; of a click `0` is the caller and `1` the callee. */
   callSeq: string;
@@ -559,6 +561,8 @@ export interface CallDetailLeg {
   /** The line number shown. */
   from: string;
   hangupReason: string;
+  /** The queue that it came through; notices, captchas and clicks come through none. */
+  queue: string;
   ringTime: string;
   /** The final SIP status. */
   sipCode: string;
@@ -1042,6 +1046,8 @@ export interface CaptchaRequest {
  * would pick more than is wanted.
  */
 export interface CdrConditions {
+  /** One of whose legs called the agent of this number (`agentNo`). */
+  agent?: string;
   /** Of this application. */
   application?: string;
   /** Click-to-call that ended so, 0 to 5. */
@@ -1052,6 +1058,8 @@ export interface CdrConditions {
   cause?: CallCause;
   /** One of whose legs showed this line number, in any form. */
   from?: string;
+  /** One of whose legs came through the queue of this name. */
+  queue?: string;
   /** Of this request. */
   requestId?: string;
   /** 0 the callee answered, 1 not. */
@@ -3468,6 +3476,8 @@ export interface ConversationRecordCallback {
   byeType: "0" | "1" | "2" | "3" | "4" | "5";
   /** One for each leg, newest first. */
   cdrs: Array<{
+    /** Addition: the number of the agent whose telephone was called. */
+    agentNo?: string;
     /** The answer. */
     answerTime?: string;
     /** `0` the caller, `1` the callee, `2`… third parties. */
@@ -3482,6 +3492,8 @@ export interface ConversationRecordCallback {
     from?: string;
     /** Addition. */
     hangupReason?: string;
+    /** Addition: the queue that it came through; a click comes through none. */
+    queue?: string;
     /** The first ringing. */
     ringTime?: string;
     /** Addition. */

@@ -35,6 +35,8 @@ fn record(n: u32) -> CdrObject {
             cause: "completed",
             hangup_reason: "",
             sip_code: Some(200),
+            agent: None,
+            queue: None,
         }],
         zone: chrono_tz::Asia::Shanghai,
     })
