@@ -117,9 +117,10 @@ async fn a_click_is_found_by_the_agents_whose_telephones_it_called() {
         assert_eq!([&legs[1]["agentNo"], &legs[0]["agentNo"]], expected, "with {agent}");
         clicks.push(click);
     }
-    let searches: [(&str, &[usize]); 4] = [
+    let searches: [(&str, &[usize]); 5] = [
         ("agent=1001", &[2, 1, 0]),
         ("agent=1002", &[3, 1]),
+        ("agent=1002&to=13800100001", &[3, 1]),
         ("agent=1004", &[]),
         ("queue=sales", &[]),
     ];

@@ -107,6 +107,15 @@ enum Driver {
     Account,
 }
 
+/// Conditions that one and the same leg has to meet. An agent's leg is not that of the customer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Pick {
+    /// Number, line, trunk and cause.
+    Dialled,
+    Agent,
+    Queue,
+}
+
 impl CdrFilter {
     fn driver(&self) -> Driver {
         if self.request_id.is_some() {
@@ -126,14 +135,36 @@ impl CdrFilter {
         }
     }
 
-    /// Whether a condition picks among a conversation's legs.
-    fn picks_legs(&self) -> bool {
-        self.to_number.is_some()
-            || self.from_number.is_some()
-            || self.agent.is_some()
-            || self.queue.is_some()
-            || self.trunk.is_some()
-            || self.cause.is_some()
+    /// Those of its conditions on legs that are given: the column, and what it has to be.
+    fn of_leg(&self, pick: Pick) -> impl Iterator<Item = (&'static str, &str)> {
+        let all = [
+            (Pick::Dialled, "to_number", &self.to_number),
+            (Pick::Dialled, "from_number", &self.from_number),
+            (Pick::Dialled, "trunk", &self.trunk),
+            (Pick::Dialled, "cause", &self.cause),
+            (Pick::Agent, "agent", &self.agent),
+            (Pick::Queue, "queue", &self.queue),
+        ];
+        all.into_iter()
+            .filter(move |(of, ..)| *of == pick)
+            .filter_map(|(_, column, value)| Some((column, value.as_deref()?)))
+    }
+
+    fn picks(&self, pick: Pick) -> bool {
+        self.of_leg(pick).next().is_some()
+    }
+
+    /// The column whose index is read, and what it has to be.
+    fn driven(&self, driver: Driver) -> Option<(&'static str, &str)> {
+        match driver {
+            Driver::Request => self.request_id.as_ref().map(|id| ("request_id", id.as_str())),
+            Driver::To => self.to_number.as_deref().map(|number| ("to_number", number)),
+            Driver::Agent => self.agent.as_deref().map(|agent| ("agent", agent)),
+            Driver::Queue => self.queue.as_deref().map(|queue| ("queue", queue)),
+            Driver::From => self.from_number.as_deref().map(|number| ("from_number", number)),
+            Driver::Application => self.application.as_ref().map(|id| ("application", id.as_str())),
+            Driver::Account => None,
+        }
     }
 }
 

@@ -5,7 +5,7 @@
 use sea_orm::{DbBackend, Statement, Value};
 use yunling_domain::AccountId;
 
-use super::{CdrFilter, Driver};
+use super::{CdrFilter, Driver, Pick};
 use crate::{Cursor, TimeRange, backend};
 
 /// SQL and its parameters, in their order.
@@ -57,18 +57,7 @@ impl Text {
         after: Option<&Cursor>,
     ) {
         self.push(" WHERE c.account = ?", [account.as_str().into()]);
-        let driven = match driver {
-            Driver::Request => filter.request_id.as_ref().map(|id| ("request_id", id.as_str())),
-            Driver::To => filter.to_number.as_deref().map(|number| ("to_number", number)),
-            Driver::Agent => filter.agent.as_deref().map(|agent| ("agent", agent)),
-            Driver::Queue => filter.queue.as_deref().map(|queue| ("queue", queue)),
-            Driver::From => filter.from_number.as_deref().map(|number| ("from_number", number)),
-            Driver::Application => {
-                filter.application.as_ref().map(|id| ("application", id.as_str()))
-            }
-            Driver::Account => None,
-        };
-        if let Some((column, value)) = driven {
+        if let Some((column, value)) = filter.driven(driver) {
             self.push(&format!(" AND c.{column} = ?"), [value.into()]);
         }
         self.within(filter.started);
@@ -90,15 +79,27 @@ impl Text {
     /// What is looked at row by row.
     pub(super) fn rest(&mut self, filter: &CdrFilter, driver: Driver) {
         self.of_conversation(filter, driver);
-        if filter.picks_legs() {
-            self.of_leg("c", filter, Some(driver));
+        let shown = match driver {
+            Driver::Agent => Pick::Agent,
+            Driver::Queue => Pick::Queue,
+            Driver::Request | Driver::To | Driver::From | Driver::Application | Driver::Account => {
+                Pick::Dialled
+            }
+        };
+        for pick in [Pick::Dialled, Pick::Agent, Pick::Queue] {
+            if pick != shown && filter.picks(pick) {
+                self.of_any_leg(filter, pick);
+            }
+        }
+        if filter.picks(shown) {
+            self.of_leg("c", filter, shown, Some(driver));
             // Shown once, at the first leg that is picked, whenever that began: of two ranges that meet
             // only one has a conversation whose legs began in both. Identifiers are nobody else's.
             let mut earlier = Self::new(
                 " AND (c.leg = 0 OR NOT EXISTS (SELECT 1 FROM \"call\" AS earlier \
                  WHERE earlier.conversation_id = c.conversation_id AND earlier.leg < c.leg",
             );
-            earlier.of_leg("earlier", filter, None);
+            earlier.of_leg("earlier", filter, shown, None);
             earlier.push("))", []);
             self.append(earlier);
         } else {
@@ -130,23 +131,24 @@ impl Text {
         }
     }
 
+    /// Some leg of the conversation meets these conditions. Not by `EXISTS`, of which PostgreSQL may make a
+    /// join that reads the whole table.
+    fn of_any_leg(&mut self, filter: &CdrFilter, pick: Pick) {
+        self.push(
+            " AND (SELECT 1 FROM \"call\" AS other WHERE other.conversation_id = c.conversation_id",
+            [],
+        );
+        self.of_leg("other", filter, pick, None);
+        self.push(" LIMIT 1) IS NOT NULL", []);
+    }
+
     /// Conditions that pick among a conversation's legs, without the one that drives.
-    fn of_leg(&mut self, alias: &str, filter: &CdrFilter, driver: Option<Driver>) {
-        let driven = |of: Driver| driver == Some(of);
-        let columns = [
-            ("to_number", filter.to_number.as_deref().filter(|_| !driven(Driver::To))),
-            ("from_number", filter.from_number.as_deref().filter(|_| !driven(Driver::From))),
-            ("agent", filter.agent.as_deref().filter(|_| !driven(Driver::Agent))),
-            ("queue", filter.queue.as_deref().filter(|_| !driven(Driver::Queue))),
-            ("trunk", filter.trunk.as_deref()),
-            ("cause", filter.cause.as_deref()),
-        ];
-        for (column, value) in columns {
-            if let Some(value) = value {
-                self.scanned(&format!(" AND {alias}.{column} || '' = ?"), [value.into()]);
-            }
+    fn of_leg(&mut self, alias: &str, filter: &CdrFilter, pick: Pick, driver: Option<Driver>) {
+        let driven = driver.and_then(|driver| filter.driven(driver));
+        for (column, value) in filter.of_leg(pick).filter(|given| Some(*given) != driven) {
+            self.scanned(&format!(" AND {alias}.{column} || '' = ?"), [value.into()]);
         }
-        if filter.to_number.is_some() && filter.masked_numbers {
+        if pick == Pick::Dialled && filter.to_number.is_some() && filter.masked_numbers {
             // "click" is found by its key.
             let unmasked = format!(
                 " AND NOT EXISTS (SELECT 1 FROM click \

@@ -67,6 +67,10 @@ fn scanned() -> Vec<(CdrFilter, &'static str)> {
     vec![
         (CdrFilter { trunk: some("nowhere"), ..any() }, "account_started_at_call_id"),
         (CdrFilter { cause: some("failed"), ..any() }, "account_started_at_call_id"),
+        (
+            CdrFilter { agent: some("1010"), cause: some("failed"), ..any() },
+            "account_agent_started_at_call_id",
+        ),
         (CdrFilter { result: Some(0), ..any() }, "account_started_at_call_id"),
         (
             CdrFilter { bye_type: Some(ByeType::CallerHungUp), ..any() },

@@ -93,14 +93,26 @@ fn expected(legs: &[Cdr], filter: &CdrFilter) -> Vec<String> {
         || filter.queue.is_some()
         || filter.trunk.is_some()
         || filter.cause.is_some();
-    let fits = |leg: &Cdr| {
-        let answered = leg.bye_type.map_or(leg.result == 0, |bye_type| bye_type.number() >= 3);
+    let is_dialled = |leg: &Cdr| {
         given(&filter.to_number, Some(&leg.to_number))
             && given(&filter.from_number, Some(&leg.from_number))
-            && given(&filter.agent, leg.agent.as_deref())
-            && given(&filter.queue, leg.queue.as_deref())
             && given(&filter.trunk, leg.trunk.as_deref())
             && given(&filter.cause, Some(&leg.cause))
+    };
+    let is_agents = |leg: &Cdr| given(&filter.agent, leg.agent.as_deref());
+    let is_queued = |leg: &Cdr| given(&filter.queue, leg.queue.as_deref());
+    let fits = |leg: &Cdr| {
+        let answered = leg.bye_type.map_or(leg.result == 0, |bye_type| bye_type.number() >= 3);
+        let all = || legs.iter().filter(|other| other.conversation_id == leg.conversation_id);
+        let is_shown = match (&filter.to_number, &filter.agent, &filter.queue) {
+            (None, Some(_), _) => is_agents(leg),
+            (None, None, Some(_)) => is_queued(leg),
+            _ => is_dialled(leg),
+        };
+        is_shown
+            && all().any(is_dialled)
+            && all().any(is_agents)
+            && all().any(is_queued)
             && filter.application.as_ref().is_none_or(|want| leg.application == *want)
             && filter.request_id.as_ref().is_none_or(|want| leg.request_id == *want)
             && filter.kind.is_none_or(|want| leg.kind == want)
@@ -136,6 +148,7 @@ fn filters() -> Vec<CdrFilter> {
         CdrFilter { started: early, ..any() },
         CdrFilter { agent: some("1000"), ..any() },
         CdrFilter { agent: some("1001"), ..any() },
+        CdrFilter { agent: some("1000"), cause: some("failed"), ..any() },
         CdrFilter { queue: some("sales"), ..any() },
         CdrFilter { agent: some("1001"), queue: some("help"), ..any() },
         CdrFilter { to_number: some("+861"), agent: some("1001"), ..any() },
