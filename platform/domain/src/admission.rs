@@ -69,15 +69,16 @@ impl Part {
         }
     }
 
-    /// The same while the other nodes have `elsewhere` calls up: one that dialled alone until now has more
-    /// than its part, and those lines are nobody else's before the calls have ended. Where parts add up to
-    /// more than the limit the others might never leave any, so nobody waits for them.
-    #[must_use]
-    pub fn share_beside(self, limits: Limits, elsewhere: u32) -> Limits {
-        let share = self.share(limits);
-        let kept = limits.max_calls.filter(|limit| limit / LEAST_CALLS >= self.of);
-        let left = kept.map_or(u32::MAX, |limit| limit.saturating_sub(elsewhere));
-        Limits { max_calls: share.max_calls.map(|part| part.min(left)), ..share }
+    /// How many lines of this node's part the others hold, where they have `elsewhere` calls up: one that
+    /// dialled alone until now has more than its own. Where parts add up to more than the limit the others
+    /// might never leave any, so nobody waits for them.
+    pub fn held_by_others(self, limits: Limits, elsewhere: u32) -> u32 {
+        match limits.max_calls.zip(self.share(limits).max_calls) {
+            Some((limit, own)) if limit / LEAST_CALLS >= self.of => {
+                elsewhere.saturating_sub(limit.saturating_sub(own))
+            }
+            _ => 0,
+        }
     }
 }
 

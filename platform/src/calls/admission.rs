@@ -65,9 +65,22 @@ impl Sharing {
         }
     }
 
-    /// What this node may have of a holder's limits.
-    fn own(&self, holder: &Holder, limits: Limits) -> Limits {
-        self.part.share_beside(limits, self.elsewhere.get(holder).copied().unwrap_or_default())
+    /// [`Share::of`] this node's part of the limits. Lines of it that others hold count as taken, so that a
+    /// batch leaves as many free as ever.
+    fn wanted(
+        &self,
+        share: Share,
+        holder: Holder,
+        batches: fn(Arc<str>) -> Holder,
+        limits: Limits,
+    ) -> Vec<Wanted> {
+        let elsewhere = self.elsewhere.get(&holder).copied().unwrap_or_default();
+        let held = self.part.held_by_others(limits, elsewhere);
+        let mut wanted = share.of(holder, batches, self.part.share(limits));
+        for one in &mut wanted {
+            one.below = one.below.or(one.limits.max_calls).map(|most| most.saturating_sub(held));
+        }
+        wanted
     }
 }
 
@@ -166,15 +179,13 @@ impl Admission {
         share: Share,
         now: Micros,
     ) -> Result<Permit, Full> {
-        let mut wanted = Vec::new();
+        let (sharing, mut wanted) = (self.sharing.lock(), Vec::new());
         for account in accounts {
             let holder = Holder::Account(account.id.as_str().into());
-            let limits = self.sharing.lock().own(&holder, account.limits);
-            wanted.extend(share.of(holder, Holder::AccountBatches, limits));
+            wanted.extend(sharing.wanted(share, holder, Holder::AccountBatches, account.limits));
         }
         let holder = Holder::Trunk(Arc::clone(&trunk.name));
-        let limits = self.sharing.lock().own(&holder, trunk.limits);
-        wanted.extend(share.of(holder, Holder::TrunkBatches, limits));
+        wanted.extend(sharing.wanted(share, holder, Holder::TrunkBatches, trunk.limits));
         self.take_each(&wanted, now)
     }
 
@@ -186,8 +197,8 @@ impl Admission {
         now: Micros,
     ) -> Result<Permit, Full> {
         let holder = Holder::Trunk(Arc::clone(&trunk.name));
-        let limits = self.sharing.lock().own(&holder, trunk.limits);
-        self.take_each(&share.of(holder, Holder::TrunkBatches, limits), now)
+        let wanted = self.sharing.lock().wanted(share, holder, Holder::TrunkBatches, trunk.limits);
+        self.take_each(&wanted, now)
     }
 
     /// The share of a call that is up already, whatever the limits say: an earlier process's. `above`
@@ -382,6 +393,23 @@ mod tests {
             let (mut taken, ..) = started(&shares);
             taken.retain(|taken| *taken);
             assert_eq!(taken, expected, "{name}");
+        }
+    }
+
+    #[test]
+    fn a_batch_of_a_node_that_joins_leaves_room_too() {
+        // (calls of the other node, share, calls that start)
+        for (elsewhere, share, expected) in
+            [(5, BATCH, 4), (7, BATCH, 2), (9, BATCH, 0), (9, Share::Whole, 1)]
+        {
+            let mut sharing = Sharing::new(Part { place: 1, of: 2 });
+            sharing.count(&AccountId::new("a"), None, "t", elsewhere);
+            let wanted =
+                sharing.wanted(share, Holder::Trunk("t".into()), Holder::TrunkBatches, LIMITS);
+            let admission = Arc::<Admission>::default();
+            let permits: Vec<Permit> =
+                (0..10).filter_map(|_| admission.take_each(&wanted, Micros(0)).ok()).collect();
+            assert_eq!(permits.len(), expected, "{share:?} beside {elsewhere}");
         }
     }
 

@@ -192,12 +192,11 @@ fn nodes_have_no_more_together_than_one_has_alone() {
 
 #[test]
 fn lines_that_another_node_still_holds_are_not_taken() {
-    // (limit, calls of the other node, this one's part)
-    for (limit, elsewhere, part) in
-        [(100, 0, 50), (100, 50, 50), (100, 90, 10), (4, 5, 0), (3, 2, 2)]
+    // (limit, calls of the other node, how many of them are on this one's lines)
+    for (limit, elsewhere, held) in [(100, 0, 0), (100, 50, 0), (100, 90, 40), (4, 4, 2), (3, 2, 0)]
     {
         let limits = Limits { max_calls: Some(limit), max_cps: None };
-        let share = Part { place: 1, of: 2 }.share_beside(limits, elsewhere);
-        assert_eq!(share.max_calls, Some(part), "{elsewhere} of {limit}");
+        let found = Part { place: 1, of: 2 }.held_by_others(limits, elsewhere);
+        assert_eq!(found, held, "{elsewhere} of {limit}");
     }
 }
