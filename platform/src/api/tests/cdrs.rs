@@ -109,7 +109,8 @@ async fn a_click_is_found_by_the_agents_whose_telephones_it_called() {
     let mut clicks = Vec::new();
     for (agent, phone, is_masked, expected) in cases {
         let path = format!("/api/v1/agents/{agent}");
-        let got = ask(&world, Method::PUT, &path, json!({ "pstn_number": phone })).await;
+        let got =
+            ask(&world, Method::PUT, &path, json!({ "number": agent, "pstn_number": phone })).await;
         assert!(got.status.is_success(), "{}", got.text);
         let click = clicked(&world, &json!({ "maskedCallee": is_masked })).await;
         finished(&world, &click).await;
@@ -211,6 +212,19 @@ async fn an_export_is_ordered_followed_and_downloaded() {
     ] {
         let got = ask(&world, Method::POST, path, order).await;
         assert_eq!(got.status, StatusCode::BAD_REQUEST, "{}", got.text);
+    }
+}
+
+#[tokio::test]
+async fn an_export_is_expired_at_its_time_though_nobody_has_deleted_it() {
+    let (world, _talks) = open().await;
+    let got = ask(&world, Method::POST, "/api/v1/cdr-exports", json!({ "format": "csv" })).await;
+    let there = format!("/api/v1/cdr-exports/{}", got.body["id"].as_str().unwrap());
+    write_due(&world.app, &Pace::default()).await.unwrap();
+    for (days_on, state, has_link) in [(6, "ready", true), (1, "expired", false)] {
+        world.clock.shift_ms(days_on * 24 * 3_600_000);
+        let export = world.read(&there).await.body;
+        assert_eq!((&export["state"], export["url"].is_string()), (&json!(state), has_link));
     }
 }
 
