@@ -7,11 +7,14 @@ mod support;
 
 use std::collections::BTreeSet;
 
+use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::{Value, json};
 use support::phones::{assert_nobody_was_called_twice, phones};
-use support::tenant::{ACCOUNT, APPID};
+use support::tenant::{ACCOUNT, APPID, TOKEN};
 use support::world::{Plan, World};
 use support::{PATIENCE, batch};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+use tokio::net::TcpStream;
 
 /// Manners of the fake network's handsets, and the `result` and `reason` that each leads to.
 const MANNERS: [(&str, &str, &str); 6] = [
@@ -201,4 +204,26 @@ async fn captchas_find_a_line_that_batches_leave_and_batches_go_side_by_side() {
     for id in [first, second] {
         batch::change(api, &id, "cancel").await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_batch_whose_connection_is_closed_before_the_answer_calls_nobody() {
+    let world = World::usual().await;
+    let to: Vec<String> = (0..100_000).map(|index| number(index, "00")).collect();
+    let body = batch::body(&to, &json!({})).to_string();
+    let request = format!(
+        "POST {} HTTP/1.1\r\nHost: x\r\nAuthorization: Basic {}\r\nContent-Length: {}\r\n\r\n{body}",
+        batch::path(),
+        BASE64_STANDARD.encode(format!("{ACCOUNT}:{TOKEN}")),
+        body.len()
+    );
+    let url = world.node.url();
+    let mut sender = TcpStream::connect(url.trim_start_matches("http://")).await.unwrap();
+    sender.write_all(request.as_bytes()).await.unwrap();
+    // To the node that is a close; the other half tells us when it is through with the request.
+    sender.shutdown().await.unwrap();
+    let mut answer = String::new();
+    sender.read_to_string(&mut answer).await.unwrap();
+    assert!(answer.contains("closed before the answer"), "{answer}");
+    assert_eq!(world.api.get("/api/v1/batches").await.body["batches"], json!([]));
 }

@@ -14,6 +14,8 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, Sleep, sleep};
 
+use super::departure::{Client, Clients};
+
 /// Connections at once.
 pub(super) const MOST_CONNECTIONS: usize = 4_096;
 /// How long to wait after the system refused a connection: it has no descriptors left, and would
@@ -27,11 +29,12 @@ const STILL_FOR: Duration = Duration::from_secs(120);
 pub(super) struct Limited<A> {
     inner: A,
     seats: Arc<Semaphore>,
+    pub(super) clients: Clients,
 }
 
 impl<A> Limited<A> {
     pub(super) fn new(inner: A, most: usize) -> Self {
-        Self { inner, seats: Arc::new(Semaphore::new(most)) }
+        Self { inner, seats: Arc::new(Semaphore::new(most)), clients: Clients::default() }
     }
 }
 
@@ -47,7 +50,8 @@ impl<A: Acceptor> Acceptor for Limited<A> {
         let seat = seats.acquire_owned().await.map_err(io::Error::other)?;
         match self.inner.accept().await {
             Ok((io, local, remote, scheme)) => {
-                Ok((Seated::new(io, seat, STILL_FOR), local, remote, scheme))
+                let client = remote.as_socket_addr().map(|address| self.clients.enter(*address));
+                Ok((Seated::new(io, seat, client, STILL_FOR), local, remote, scheme))
             }
             Err(error) => {
                 tracing::warn!(%error, "an HTTP connection was not taken");
@@ -63,12 +67,18 @@ pub(super) struct Seated<T> {
     inner: T,
     still_for: Duration,
     still: Pin<Box<Sleep>>,
+    client: Option<Client>,
     _seat: OwnedSemaphorePermit,
 }
 
 impl<T> Seated<T> {
-    fn new(inner: T, seat: OwnedSemaphorePermit, still_for: Duration) -> Self {
-        Self { inner, still_for, still: Box::pin(sleep(still_for)), _seat: seat }
+    fn new(
+        inner: T,
+        seat: OwnedSemaphorePermit,
+        client: Option<Client>,
+        still_for: Duration,
+    ) -> Self {
+        Self { inner, still_for, still: Box::pin(sleep(still_for)), client, _seat: seat }
     }
 
     /// Begins the time anew where something moved, and ends the connection where it has run out.
@@ -94,8 +104,15 @@ impl<T: AsyncRead + Unpin> AsyncRead for Seated<T> {
         cx: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
+        let room = buffer.remaining();
         let moved = Pin::new(&mut self.inner).poll_read(cx, buffer);
-        self.watched(moved, cx)
+        let moved = self.watched(moved, cx);
+        // A read that is over and has brought nothing is the stream's end, or its failure.
+        let is_end = moved.is_ready() && room > 0 && buffer.remaining() == room;
+        if is_end && let Some(client) = &self.client {
+            client.depart();
+        }
+        moved
     }
 }
 
@@ -151,7 +168,7 @@ mod tests {
         let (mut client, server) = duplex(64);
         let seat = Arc::new(Semaphore::new(1)).acquire_owned().await.unwrap();
         let still_for = Duration::from_millis(50);
-        let mut served = Seated::new(server, seat, still_for);
+        let mut served = Seated::new(server, seat, None, still_for);
         let (mut byte, mut last) = ([0], Instant::now());
         // Bytes that come now and then keep it open for longer than it may be still.
         for _ in 0..4 {

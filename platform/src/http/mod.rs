@@ -5,6 +5,7 @@ mod acceptor;
 mod client_address;
 mod coding;
 mod console;
+mod departure;
 mod guard;
 mod health;
 
@@ -29,6 +30,7 @@ use crate::node::Node;
 
 pub(crate) use self::client_address::client_address;
 pub(crate) use self::coding::takes;
+pub(crate) use self::departure::Departure;
 pub(crate) use self::guard::RequestId;
 
 /// How long requests that are being answered may take once the server stops.
@@ -93,6 +95,7 @@ impl Listener {
         let stop = CancellationToken::new();
         let stopped = stop.clone().cancelled_owned();
         let acceptor = Limited::new(self.acceptor, MOST_CONNECTIONS);
+        let endpoint = endpoint.data(acceptor.clients.clone());
         let server = poem::Server::new_with_acceptor(acceptor).idle_timeout(IDLE);
         let task =
             tokio::spawn(server.run_with_graceful_shutdown(endpoint, stopped, Some(LAST_ANSWERS)));

@@ -5,7 +5,8 @@ use poem_openapi::OpenApi;
 use poem_openapi::param::Path;
 use yunling_app::principal::SendNotices;
 use yunling_app::submit_notice::NoticeRequest;
-use yunling_app::{App, submit_batch, submit_notice, trace_context};
+use yunling_app::{App, Refusal, submit_batch, submit_notice, trace_context};
+use yunling_domain::error_code::BAD_PARAMETER;
 
 use super::answer::{Envelope, refused_with_id};
 use super::authorization::Authorization;
@@ -15,6 +16,7 @@ use crate::api::answer::Answer;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::soft_version::SoftVersion;
 use crate::api::tags::Tags;
+use crate::http::Departure;
 
 /// The operation.
 pub(super) struct BatchApi;
@@ -36,6 +38,7 @@ impl BatchApi {
         operation_id = "createBatchVoiceNotice",
         tag = "Tags::VoiceNotices"
     )]
+    #[expect(clippy::too_many_arguments, reason = "one argument for each part of the request")]
     async fn create_batch_voice_notice(
         &self,
         app: Data<&App>,
@@ -48,6 +51,7 @@ impl BatchApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         version: SoftVersion,
+        departure: Departure,
         body: VoiceBody<BatchNoticeRequest, BATCH_BYTES>,
     ) -> Answer<Envelope> {
         // Authorization before anything else of the request is looked at: -1, then -2, -3, -4, -5.
@@ -73,7 +77,11 @@ impl BatchApi {
                     idempotency,
                     traceparent: trace_context::current(),
                 };
-                Box::pin(submit_batch::run(&app, &caller, request, envelope, &place)).await
+                let taking = Box::pin(submit_batch::run(&app, &caller, request, envelope, &place));
+                departure.cuts_off(taking).await.unwrap_or_else(|| {
+                    let detail = "the connection was closed before the answer";
+                    Err(Refusal::new(BAD_PARAMETER).with_detail(detail))
+                })
             }
             Err(refusal) => Err(refusal),
         };
