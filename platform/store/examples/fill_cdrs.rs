@@ -148,7 +148,7 @@ fn statements(from: u64, to: u64, step_us: u64) -> [String; 3] {
          CASE WHEN answered = 1 THEN 200 ELSE 480 END, CASE WHEN n % 4 = 3 THEN 1 ELSE 0 END, \
          CASE WHEN n % 4 < 2 THEN NULL WHEN answered = 1 THEN 4 ELSE 2 END, 'remote_bye', \
          CASE WHEN n % 4 = 2 THEN CAST(1000 + (n / 4) % 200 AS TEXT) END, \
-         CASE WHEN n % 4 = 2 THEN 'queue-' || (n / 4) % 10 END \
+         CASE WHEN n % 4 = 2 THEN 'queue-' || ((n / 4) % 10) END \
          FROM (SELECT n, {begin_us} + n * {step_us} AS at, \
                CASE WHEN (n / 4) % 5 = 0 THEN 0 ELSE 1 END AS answered FROM numbers) AS told",
         series(from, to)
