@@ -1,0 +1,32 @@
+"""Collects the public surface of a binary and its source tree, one line per item."""
+
+import json
+from pathlib import Path
+
+from processes import run
+from surface_api import api_items, error_items
+from surface_cli import Runner, command_items, config_items
+from surface_source import read_sources, source_items
+
+
+def runner(binary: Path) -> Runner:
+    return lambda arguments: run(binary, *arguments, check=False)
+
+
+def collect(binary: Path, root: Path) -> set[str]:
+    return {
+        *api_items(json.loads(run(binary, "openapi"))),
+        *error_items(json.loads(run(binary, "openapi", "--error-codes"))),
+        *command_items(runner(binary)),
+        *config_items(runner(binary)),
+        *source_items(read_sources(root)),
+    }
+
+
+def save(release: Path, items: set[str]) -> None:
+    (release / "surface.txt").write_text("".join(f"{item}\n" for item in sorted(items)))
+
+
+def missing(release: Path, items: set[str]) -> list[str]:
+    """Returns the items of a release that are absent from `items`."""
+    return sorted(set((release / "surface.txt").read_text().splitlines()) - items)
