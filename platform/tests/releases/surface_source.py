@@ -36,7 +36,7 @@ def _rust_items(sources: Sources) -> Iterator[str]:
         if not path.endswith(".rs"):
             continue
         code = text.partition("#[cfg(test)]\nmod tests {")[0]
-        names = re.findall(r'(?:counter|gauge|histogram)!\(\s*"(yunling_\w+)"', code)
+        names = re.findall(r'(?:counter|gauge|histogram)!\(\s*"(\w+)"', code)
         # Some counters reach the macro through a variable.
         names += re.findall(r'"(yunling_\w+_total)"', code)
         yield from (f"metric {name}" for name in names)

@@ -84,6 +84,7 @@ class Removals(unittest.TestCase):
         sources = read_sources(ROOT).items()
         cases = {
             "yunling_trunk_up": "metric yunling_trunk_up",
+            "switch_legs_live": "metric switch_legs_live",
             "YUNLING_LOG": "env YUNLING_LOG",
             "create_voice_notice": "sdk-python Operations.create_voice_notice",
             '"is_replayed"': "sdk-python is_replayed",
