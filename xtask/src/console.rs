@@ -37,7 +37,7 @@ pub(crate) fn build(workspace: &Workspace) -> Result<()> {
         eprintln!("xtask: building the console (the first time compiles its libraries: minutes)");
         let wasm = compile(workspace, &console, &target_dir)?;
         let mut bundle = cargo(workspace, &console, &target_dir, "run");
-        bundle.args(["--release", "--quiet", "--package", "yunling-console-bundle", "--"]);
+        bundle.args(["--quiet", "--package", "yunling-console-bundle", "--"]);
         run(bundle.arg(wasm).arg(&console).arg(&built))?;
         fs::write(built.join(STAMP), &hash)?;
         forget_old(&target_dir.join("built"))?;

@@ -12,6 +12,7 @@ mod deps;
 mod dev_server;
 mod dist;
 mod json_drift;
+mod nextest;
 mod openapi;
 mod packages;
 mod postgres;
@@ -41,7 +42,7 @@ struct Cli {
 enum Command {
     /// Provision what is missing, build, and start `yunling dev`; further options go to it
     Up(up::Up),
-    /// Build all tests once, run them suite by suite, and print a closing table
+    /// Install what the tests need, run them, and print a summary
     Test(test::Test),
     /// Build the console and put it where the binary embeds it
     Console,

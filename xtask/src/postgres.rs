@@ -80,16 +80,6 @@ impl Server {
         format!("postgres://{USER}@127.0.0.1:{}/postgres", self.port)
     }
 
-    /// Removes the databases that a suite has left: each takes 8 MB.
-    pub(crate) fn clear(&self) {
-        let list = "SELECT datname FROM pg_database WHERE datname LIKE 'test\\_%'";
-        let Ok(output) = self.psql(list).stdout(Stdio::piped()).output() else { return };
-        for name in String::from_utf8_lossy(&output.stdout).split_whitespace() {
-            // One that is left is removed with the server.
-            let _ = self.psql(&format!("DROP DATABASE {name} WITH (FORCE)")).status();
-        }
-    }
-
     fn psql(&self, sql: &str) -> Command {
         let mut command = Command::new(program("psql").unwrap_or_else(|_| "psql".into()));
         command

@@ -9,6 +9,7 @@
 //! | `YUNLING_DATA` | that product's data folder |
 //! | `YUNLING_OUTPUT` | the file with what it has printed: the banner, then the calls' stories |
 //! | `YUNLING_BIN` | the program, for scripts that start another |
+//! | `YUNLING_TEST_DATABASE` | a PostgreSQL server, if the script asks for one |
 //! | `YUNLING_SOAK` | set for the long form |
 //!
 //! It prints `FAILED NAME` for each failed test and closes with `N passed, N failed`. For tests in
@@ -41,11 +42,28 @@ const BUILD_SDK: &[&str] =
 /// The table of them.
 pub(crate) const SCRIPTS: &[Script] = &[
     Script {
+        name: "lint",
+        commands: &[&["python3", "-m", "checks", "xtask/lint"]],
+        tools: &[PYTHON, NODE],
+        npm: &["xtask/lint"],
+        python: Some("xtask/lint/requirements.txt"),
+        postgres: false,
+    },
+    Script {
+        name: "releases",
+        commands: &[&["python3", "-m", "checks", "platform/tests/releases"]],
+        tools: &[PYTHON],
+        npm: &[],
+        python: None,
+        postgres: true,
+    },
+    Script {
         name: "guides",
         commands: &[&["python3", "-m", "checks", "docs"]],
         tools: &[PYTHON],
         npm: &[],
         python: None,
+        postgres: false,
     },
     Script {
         name: "description",
@@ -53,6 +71,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
         tools: &[PYTHON],
         npm: &[],
         python: Some("openapi/tests/requirements.txt"),
+        postgres: false,
     },
     Script {
         name: "sdk",
@@ -69,6 +88,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
         tools: &[PYTHON, NODE],
         npm: &["openapi/sdk/typescript"],
         python: None,
+        postgres: false,
     },
     Script {
         name: "examples",
@@ -80,6 +100,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
         tools: &[PYTHON, NODE],
         npm: &["openapi/sdk/typescript", "examples/typescript"],
         python: None,
+        postgres: false,
     },
 ];
 
@@ -96,6 +117,8 @@ pub(crate) struct Script {
     npm: &'static [&'static str],
     /// The `requirements.txt` with the Python packages that it uses, all pinned.
     python: Option<&'static str>,
+    /// Whether it needs the tests' PostgreSQL server.
+    pub(crate) postgres: bool,
 }
 
 impl Script {
@@ -112,7 +135,12 @@ impl Script {
     }
 
     /// Runs it against a product of its own.
-    pub(crate) fn run(&self, workspace: &Workspace, soak: bool, limit: Duration) -> Result<Tally> {
+    pub(crate) fn run(
+        &self,
+        workspace: &Workspace,
+        env: &[(&str, String)],
+        limit: Duration,
+    ) -> Result<Tally> {
         let server = DevServer::start(&workspace.build_yunling()?)?;
         let python_path =
             std::env::join_paths(PYTHON_PATH.iter().map(|folder| workspace.root().join(folder)))?;
@@ -133,9 +161,7 @@ impl Script {
                 let packages = packages::python(workspace, &workspace.root().join(requirements))?;
                 command.env("PATH", packages::path_with(&packages.join("bin"))?);
             }
-            if soak {
-                command.env("YUNLING_SOAK", "1");
-            }
+            command.envs(env.iter().cloned());
             tally.add(&watched::run(&mut command, limit, Tally::read_script_line)?);
         }
         if let Some(end) = server.stop()? {

@@ -1,16 +1,12 @@
-//! Which suites there are, and which of them must run with one thread.
+//! The test suites, and which tests belong to each.
 
 use crate::script::{SCRIPTS, Script};
+use crate::tally::TestResult;
 use anyhow::{Context, Result, bail};
 use serde_json::Value;
-use std::collections::BTreeSet;
 
-/// Suites whose tests measure time or sound, or kill processes: on a machine of two cores they
-/// would disturb one another. A suite belongs here when its name holds one of these words.
-const ONE_THREAD: &[&str] = &[
-    "audio", "backup", "calls", "console", "crash", "kill", "ladder", "media", "recovery", "sipp",
-    "soak", "survival", "timing",
-];
+/// Test binaries whose top-level modules are suites of their own.
+const SPLIT_BY_MODULE: &[&str] = &["e2e", "engine"];
 
 /// The suite that needs a browser.
 pub(crate) const CONSOLE: &str = "console";
@@ -41,6 +37,7 @@ const BOTH_DATABASES: &[(&str, &[&str])] = &[
     ("store", &[]),
     ("deliveries", &[]),
     ("delivery_callbacks", &["crash", "sent_again", "gone_is_disabled"]),
+    ("callback_urls", &[]),
     ("calls_notice", &[]),
     ("calls_batch", &[]),
     ("calls_campaign", &[]),
@@ -51,94 +48,97 @@ const BOTH_DATABASES: &[(&str, &[&str])] = &[
     ("crash_campaign", &[]),
 ];
 
-/// One line of the closing table.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// One line of the summary.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub(crate) struct Suite {
-    /// What the developer calls it: `unit`, the name of a file or folder in a `tests/` folder, with
-    /// `_postgres` where it runs on that database, or a script's name.
+    /// `unit`, or the name of a test binary, test module or script; with `_postgres` for a rerun.
     pub(crate) name: String,
-    /// Whether its tests run one after the other.
-    pub(crate) one_thread: bool,
-    /// Whether it runs on the tests' PostgreSQL server instead of SQLite.
+    /// Whether it needs the tests' PostgreSQL server.
     pub(crate) on_postgres: bool,
-    /// What it runs where it is no test of cargo's.
+    /// What it runs, if it is not a Rust test.
     pub(crate) script: Option<&'static Script>,
-    target: String,
-    filters: &'static [&'static str],
+    /// The integration test binary; `None` for unit tests.
+    binary: Option<String>,
+    /// What the names of its tests begin with.
+    prefix: String,
+    /// If not empty, only tests whose names contain one of these.
+    pub(crate) filters: &'static [&'static str],
 }
 
 impl Suite {
-    fn named(target: &str) -> Self {
-        let one_thread = ONE_THREAD.iter().any(|word| target.contains(word));
-        Self {
-            name: target.to_owned(),
-            one_thread,
-            on_postgres: false,
-            script: None,
-            target: target.to_owned(),
-            filters: &[],
-        }
+    fn named(name: &str) -> Self {
+        Self { name: name.to_owned(), ..Self::default() }
+    }
+
+    fn of_binary(binary: &str) -> Self {
+        Self { binary: Some(binary.to_owned()), ..Self::named(binary) }
+    }
+
+    fn of_module(binary: &str, module: &str) -> Self {
+        Self { name: module.to_owned(), prefix: format!("{module}::"), ..Self::of_binary(binary) }
     }
 
     fn of_script(script: &'static Script) -> Self {
-        Self { script: Some(script), one_thread: true, ..Self::named(script.name) }
+        Self { script: Some(script), on_postgres: script.postgres, ..Self::named(script.name) }
     }
 
-    /// The same once more on PostgreSQL, if it is one of [`BOTH_DATABASES`].
+    /// Its rerun on PostgreSQL, if it is one of [`BOTH_DATABASES`].
     fn on_postgres(&self) -> Option<Self> {
-        let (_, filters) = BOTH_DATABASES.iter().find(|(target, _)| *target == self.target)?;
-        let name = format!("{}{ON_POSTGRES}", self.target);
+        let (_, filters) = BOTH_DATABASES.iter().find(|(name, _)| *name == self.name)?;
+        let name = format!("{}{ON_POSTGRES}", self.name);
         Some(Self { name, on_postgres: true, filters, ..self.clone() })
     }
 
-    /// The arguments for `cargo test`. Always with `--workspace`: selecting one package would
-    /// select other features and compile its dependencies again.
-    pub(crate) fn cargo_arguments(&self) -> Vec<&str> {
-        let mut arguments = vec!["--workspace", "--no-fail-fast"];
-        if self.target == UNIT {
-            arguments.extend(["--lib", "--bins"]);
-        } else {
-            arguments.extend(["--test", &self.target]);
+    /// The cargo arguments that select its targets.
+    pub(crate) fn targets(&self) -> Vec<String> {
+        match &self.binary {
+            Some(binary) => vec![format!("--test={binary}")],
+            None => vec!["--lib".to_owned(), "--bins".to_owned()],
         }
-        if self.one_thread || self.on_postgres || !self.filters.is_empty() {
-            arguments.push("--");
+    }
+
+    /// The nextest expression that selects its tests.
+    pub(crate) fn filterset(&self) -> String {
+        let mut set = match &self.binary {
+            Some(binary) => format!("binary(={binary}) & test(/^{}/)", self.prefix),
+            None => "!kind(test)".to_owned(),
+        };
+        if !self.filters.is_empty() {
+            set += &format!(" & test(/{}/)", self.filters.join("|"));
         }
-        if self.on_postgres {
-            // Some are about PostgreSQL alone, and ignored elsewhere.
-            arguments.push("--include-ignored");
-        }
-        if self.one_thread {
-            arguments.push("--test-threads=1");
-        }
-        arguments.extend(self.filters);
-        arguments
+        set
+    }
+
+    /// Whether a result of a run that included this suite is one of its own.
+    pub(crate) fn contains(&self, test: &TestResult) -> bool {
+        // Binary IDs: `CRATE`, `CRATE::bin/NAME`, or `CRATE::NAME` for an integration test.
+        let binary = test.binary_id.split_once("::").map(|(_, name)| name);
+        binary.filter(|name| !name.contains('/')) == self.binary.as_deref()
+            && test.name.starts_with(&self.prefix)
     }
 }
 
-/// All suites in the order in which they run: the unit tests, then what may use all cores, then
-/// what needs the machine for itself, then the scripts. From the output of `cargo metadata`.
+/// All suites, from the output of `cargo metadata`: unit tests, integration tests, then scripts.
 pub(crate) fn all(metadata: &Value) -> Result<Vec<Suite>> {
     let packages = metadata["packages"].as_array().context("cargo's metadata lists no packages")?;
-    let names: BTreeSet<&str> = packages
-        .iter()
-        .flat_map(|package| package["targets"].as_array().into_iter().flatten())
-        .filter(|target| {
-            target["kind"].as_array().is_some_and(|kinds| kinds.iter().any(|kind| kind == "test"))
-        })
-        .filter_map(|target| target["name"].as_str())
-        .collect();
-    let mut suites: Vec<Suite> = names.into_iter().map(Suite::named).collect();
-    suites.sort_by_key(|suite| suite.one_thread); // stable: by name within each half
+    let targets = packages.iter().filter_map(|package| package["targets"].as_array()).flatten();
+    let mut suites = Vec::new();
+    for target in targets.filter(|target| target["kind"][0] == "test") {
+        let binary = target["name"].as_str().context("a test target has no name")?;
+        if !SPLIT_BY_MODULE.contains(&binary) {
+            suites.push(Suite::of_binary(binary));
+            continue;
+        }
+        let path = target["src_path"].as_str().context("a test target has no source")?;
+        let main = std::fs::read_to_string(path).with_context(|| format!("cannot read {path}"))?;
+        let modules = main.lines().filter_map(|line| line.split_once("mod ")?.1.strip_suffix(';'));
+        let modules = modules.filter(|module| *module != "support");
+        suites.extend(modules.map(|module| Suite::of_module(binary, module)));
+    }
+    suites.sort_by(|a, b| a.name.cmp(&b.name));
     suites.insert(0, Suite::named(UNIT));
-    Ok(suites
-        .into_iter()
-        .flat_map(|suite| {
-            let again = suite.on_postgres();
-            [Some(suite), again]
-        })
-        .flatten()
-        .chain(SCRIPTS.iter().map(Suite::of_script))
-        .collect())
+    let reruns: Vec<Suite> = suites.iter().filter_map(Suite::on_postgres).collect();
+    Ok(suites.into_iter().chain(reruns).chain(SCRIPTS.iter().map(Suite::of_script)).collect())
 }
 
 /// The wanted ones among `all`, in `all`'s order; all of them where none is named.
@@ -166,67 +166,57 @@ mod tests {
     use serde_json::json;
 
     fn metadata() -> Value {
+        let engine = concat!(env!("CARGO_MANIFEST_DIR"), "/../switch/tests/engine/main.rs");
         json!({ "packages": [
-            { "targets": [{ "kind": ["lib"], "name": "yunling_switch" }, { "kind": ["test"], "name": "sipp_ladder" }] },
-            { "targets": [{ "kind": ["test"], "name": "writer" }, { "kind": ["test"], "name": "heard_audio" }] },
+            { "targets": [{ "kind": ["test"], "name": "store" }] },
+            { "targets": [{ "kind": ["lib"], "name": "yunling_switch" }, { "kind": ["test"], "name": "engine", "src_path": engine }] },
         ]})
     }
 
     #[test]
-    fn unit_tests_come_first_and_suites_that_measure_come_last() {
+    fn unit_tests_come_first_and_scripts_last() {
         let suites = all(&metadata()).unwrap();
-        let order: Vec<(&str, bool)> =
-            suites.iter().map(|s| (s.name.as_str(), s.one_thread)).collect();
-        assert_eq!(
-            order,
-            [
-                ("unit", false),
-                ("unit_postgres", false),
-                ("writer", false),
-                ("heard_audio", true),
-                ("sipp_ladder", true),
-                ("guides", true),
-                ("description", true),
-                ("sdk", true),
-                ("examples", true)
-            ]
-        );
+        let names: Vec<&str> = suites.iter().map(|suite| suite.name.as_str()).collect();
+        let rust =
+            ["unit", "hostile_survival", "ladders", "store", "unit_postgres", "store_postgres"];
+        let scripts: Vec<&str> = SCRIPTS.iter().map(|script| script.name).collect();
+        assert_eq!(names, [&rust[..], &scripts].concat());
     }
 
     #[test]
     fn a_suite_knows_how_it_is_run() {
-        assert_eq!(
-            Suite::named("unit").cargo_arguments(),
-            ["--workspace", "--no-fail-fast", "--lib", "--bins"]
-        );
-        assert_eq!(
-            Suite::named("sipp_ladder").cargo_arguments(),
-            ["--workspace", "--no-fail-fast", "--test", "sipp_ladder", "--", "--test-threads=1"]
-        );
+        let (unit, ladders) = (Suite::named("unit"), Suite::of_module("engine", "ladders"));
+        assert_eq!(unit.targets(), ["--lib", "--bins"]);
+        assert_eq!(ladders.targets(), ["--test=engine"]);
+        assert_eq!(ladders.filterset(), "binary(=engine) & test(/^ladders::/)");
+        for (binary_id, name, expected) in [
+            ("yunling-switch", "ladders::a", (true, false)),
+            ("xtask::bin/xtask", "a", (true, false)),
+            ("yunling-switch::engine", "ladders::a", (false, true)),
+            ("yunling-switch::engine", "floods::a", (false, false)),
+        ] {
+            let test =
+                TestResult { binary_id: binary_id.into(), name: name.into(), ..Default::default() };
+            assert_eq!((unit.contains(&test), ladders.contains(&test)), expected, "{test:?}");
+        }
     }
 
     #[test]
     fn a_suite_on_postgresql_is_the_same_with_its_own_name() {
-        let suite = Suite::named("calls_notice").on_postgres().unwrap();
-        assert_eq!((suite.name.as_str(), suite.on_postgres), ("calls_notice_postgres", true));
-        let here = Suite::named("calls_notice");
-        let (here, mut there) = (here.cargo_arguments(), suite.cargo_arguments());
-        there.retain(|argument| *argument != "--include-ignored");
-        assert_eq!(there, here);
-        assert_eq!(suite.cargo_arguments().len(), here.len() + 1);
+        let here = Suite::of_module("e2e", "calls_notice");
+        let there = here.on_postgres().unwrap();
+        assert_eq!((there.name.as_str(), there.on_postgres), ("calls_notice_postgres", true));
+        assert_eq!(there.filterset(), here.filterset());
         let unit = Suite::named("unit").on_postgres().unwrap();
-        assert!(unit.cargo_arguments().ends_with(BOTH_DATABASES[0].1), "{unit:?}");
-        assert_eq!(Suite::named("sipp_ladder").on_postgres(), None);
+        assert!(unit.filterset().starts_with("!kind(test) & test(/api::tests::|"), "{unit:?}");
+        assert_eq!(Suite::named("ladders").on_postgres(), None);
     }
 
     #[test]
     fn a_wrong_name_is_refused_with_the_right_ones() {
-        let error = select(all(&metadata()).unwrap(), &["wirter".into()]).unwrap_err().to_string();
-        assert!(
-            error.contains("`wirter`") && error.contains("unit, unit_postgres, writer"),
-            "{error}"
-        );
-        let chosen = select(all(&metadata()).unwrap(), &["writer".into()]).unwrap();
-        assert_eq!(chosen, [Suite::named("writer")]);
+        let error = select(all(&metadata()).unwrap(), &["stroe".into()]).unwrap_err().to_string();
+        assert!(error.contains("`stroe`") && error.contains("store, unit_postgres"), "{error}");
+        let chosen = select(all(&metadata()).unwrap(), &["store".into()]).unwrap();
+        assert_eq!(chosen, [Suite::of_binary("store")]);
     }
 }

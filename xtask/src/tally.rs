@@ -1,6 +1,32 @@
 //! What a test run's output says: how many passed, how many failed, and which.
 
-/// The sum of one or more runs of Rust's test harness.
+use std::time::Duration;
+
+/// One test of a nextest run.
+#[derive(Debug, Default, Clone, PartialEq, Eq)]
+pub(crate) struct TestResult {
+    pub(crate) binary_id: String,
+    pub(crate) name: String,
+    pub(crate) passed: bool,
+    pub(crate) took: Duration,
+}
+
+impl TestResult {
+    /// Parses a status line: `PASS [   0.012s] ( 3/80) BINARY_ID NAME`.
+    fn parse(line: &str) -> Option<Self> {
+        let (status, rest) = line.split_once(" [")?;
+        let (seconds, rest) = rest.split_once("s] (")?;
+        let (binary_id, name) = rest.split_once(") ")?.1.split_once(' ')?;
+        Some(Self {
+            binary_id: binary_id.to_owned(),
+            name: name.trim().to_owned(),
+            passed: status.trim() == "PASS",
+            took: Duration::try_from_secs_f64(seconds.trim().parse().ok()?).ok()?,
+        })
+    }
+}
+
+/// The sum of one or more test runs.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub(crate) struct Tally {
     pub(crate) passed: u64,
@@ -8,21 +34,26 @@ pub(crate) struct Tally {
     pub(crate) ignored: u64,
     /// Names of failed tests, or what else went wrong with the run.
     pub(crate) failures: Vec<String>,
+    /// The individual Rust tests.
+    pub(crate) tests: Vec<TestResult>,
 }
 
 impl Tally {
-    /// Takes one line of a Rust test program into account. The harness closes each binary with
-    /// `test result: ok. 3 passed; 0 failed; 1 ignored; …` and reports `test NAME ... FAILED`.
+    /// Counts one line of nextest's output.
     pub(crate) fn read_line(&mut self, line: &str) {
-        if let Some(at) = line.find("test result: ") {
-            self.passed += count_before(&line[at..], " passed");
-            self.failed += count_before(&line[at..], " failed");
-            self.ignored += count_before(&line[at..], " ignored");
-        } else if let Some(name) =
-            line.strip_prefix("test ").and_then(|rest| rest.strip_suffix(" ... FAILED"))
-        {
-            self.failures.push(name.to_owned());
+        if let Some(test) = TestResult::parse(line) {
+            self.count(test);
         }
+    }
+
+    /// Counts one Rust test.
+    pub(crate) fn count(&mut self, test: TestResult) {
+        if test.passed {
+            self.passed += 1;
+        } else {
+            self.fail(&test.name);
+        }
+        self.tests.push(test);
     }
 
     /// The same for a script, which closes with `3 passed, 1 failed` and reports `FAILED NAME`.
@@ -82,24 +113,17 @@ mod tests {
     #[test]
     fn verdict_lines_are_summed_and_failures_named() {
         let cases = [
+            ("        PASS [   0.012s] (  3/800) yunling gate::allows", [1, 0, 0], None),
             (
-                "test result: ok. 12 passed; 0 failed; 3 ignored; 0 measured; 0 filtered out; finished in 0.00s",
-                [12, 0, 3],
-                None,
+                "        FAIL [  10.500s] (4/8) yunling::e2e gate::refuses",
+                [0, 1, 0],
+                Some("gate::refuses"),
             ),
-            (
-                "test result: FAILED. 1 passed; 2 failed; 0 ignored; 0 measured; 0 filtered out",
-                [1, 2, 0],
-                None,
-            ),
-            (
-                "a print without a newline test result: ok. 1 passed; 0 failed; 0 ignored",
-                [1, 0, 0],
-                None,
-            ),
-            ("test gate::refuses ... FAILED", [0, 0, 0], Some("gate::refuses")),
-            ("test gate::allows ... ok", [0, 0, 0], None),
-            ("running 5 tests", [0, 0, 0], None),
+            ("   LEAK-FAIL [   1.000s] (5/8) yunling leaks", [0, 1, 0], Some("leaks")),
+            ("     SIGABRT [   1.000s] (6/8) yunling aborts", [0, 1, 0], Some("aborts")),
+            ("        SLOW [> 60.000s] (───) yunling waits", [0, 0, 0], None),
+            ("     Summary [  12.000s] 8 tests run: 5 passed (1 slow), 3 failed", [0, 0, 0], None),
+            ("    test gate::refuses ... FAILED", [0, 0, 0], None),
         ];
         for (line, figures, failure) in cases {
             let mut tally = Tally::default();
@@ -134,7 +158,10 @@ mod tests {
         let mut hung = Tally { passed: 1, ..Tally::default() };
         hung.fail("hung");
         sum.add(&hung);
-        assert_eq!(sum, Tally { passed: 4, failed: 1, ignored: 0, failures: vec!["hung".into()] });
+        assert_eq!(
+            sum,
+            Tally { passed: 4, failed: 1, failures: vec!["hung".into()], ..Tally::default() }
+        );
         assert_eq!(sum.ran(), 5);
     }
 }

@@ -1,15 +1,15 @@
-//! `cargo xtask test`: provision, build once, run suite by suite, sum up.
+//! `cargo xtask test`: provision, build once, run once per database, sum up.
 
 use crate::postgres::{self, Server};
 use crate::suite::{self, Suite};
 use crate::tally::Tally;
 use crate::workspace::{Workspace, run};
-use crate::{console, provision, watched};
+use crate::{console, nextest, provision, watched};
 use anyhow::{Result, bail};
 use std::time::{Duration, Instant};
 
-/// A suite that takes longer hangs; a soak has no such limit but a day.
-const SUITE_LIMIT: Duration = Duration::from_secs(15 * 60);
+/// A run that takes longer is killed.
+const RUN_LIMIT: Duration = Duration::from_secs(30 * 60);
 const SOAK_LIMIT: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// Build and run tests.
@@ -21,6 +21,9 @@ pub(crate) struct Test {
     /// Print the names of the suites and stop
     #[arg(long)]
     list: bool,
+    /// Only the Rust tests whose names contain this text
+    #[arg(long, short, value_name = "TEXT")]
+    filter: Option<String>,
     /// Only these suites: `unit`, the name of an integration test, or a script's
     #[arg(value_name = "SUITE")]
     suites: Vec<String>,
@@ -35,7 +38,8 @@ struct Ran {
 impl Test {
     pub(crate) fn run(self, workspace: &Workspace) -> Result<()> {
         let all = suite::all(&workspace.metadata(&["--no-deps"])?)?;
-        let suites = suite::select(all, &self.suites)?;
+        let mut suites = suite::select(all, &self.suites)?;
+        suites.retain(|suite| self.filter.is_none() || suite.script.is_none());
         if self.list {
             suites.iter().for_each(|suite| println!("{}", suite.name));
             return Ok(());
@@ -50,64 +54,102 @@ impl Test {
         }
         workspace.claim_target_dir()?;
 
-        if suites.iter().any(|suite| suite.script.is_none()) {
-            provision::ensure(provision::TESTS)?;
+        provision::ensure(provision::TESTS)?;
+        let rust: Vec<&Suite> = suites.iter().filter(|suite| suite.script.is_none()).collect();
+        if !rust.is_empty() {
+            nextest::provision(workspace)?;
             let started = Instant::now();
-            run(workspace.cargo("test").args(["--workspace", "--all-targets", "--no-run"]))?;
-            println!("\nbuilt all tests in {}", minutes(started.elapsed()));
+            run(nextest::command(workspace, &rust)?.arg("--no-run"))?;
+            println!("\nbuilt the tests in {}", minutes(started.elapsed()));
         }
 
+        let started = Instant::now();
         let wants_postgres = suites.iter().any(|suite| suite.on_postgres);
         let server = if wants_postgres { Some(Server::start()?) } else { None };
-        let mut ran = Vec::new();
-        for suite in suites {
-            println!("\n── {} {}", suite.name, if suite.one_thread { "(one thread)" } else { "" });
+        let (on_postgres, on_sqlite): (Vec<_>, Vec<_>) =
+            rust.into_iter().partition(|suite| suite.on_postgres);
+        let mut ran = self.run_rust(workspace, &on_sqlite, None)?;
+        ran.extend(self.run_rust(workspace, &on_postgres, server.as_ref())?);
+        for suite in &suites {
+            let Some(script) = suite.script else { continue };
+            println!("\n── {}", suite.name);
             let started = Instant::now();
-            let server = server.as_ref().filter(|_| suite.on_postgres);
-            let tally = self.run_suite(workspace, &suite, server)?;
-            if let Some(server) = server {
-                server.clear();
+            let env = self.env(server.as_ref().filter(|_| suite.on_postgres));
+            let tally = script.run(workspace, &env, self.limit())?;
+            ran.push(Ran { suite: suite.clone(), tally, took: started.elapsed() });
+        }
+        println!("\nran the tests in {}", minutes(started.elapsed()));
+        if let Some(filter) = &self.filter {
+            ran.retain(|ran| ran.tally.ran() > 0);
+            if ran.is_empty() {
+                bail!("no test name contains `{filter}`");
             }
-            let took = started.elapsed();
-            println!("── {}: {}", suite.name, minutes(took));
-            ran.push(Ran { suite, tally, took });
+        } else {
+            ran.iter_mut().for_each(Ran::fail_if_empty);
         }
         close(&ran)
     }
 
-    fn run_suite(
+    /// Runs `suites` together, and splits the results by suite.
+    fn run_rust(
         &self,
         workspace: &Workspace,
-        suite: &Suite,
+        suites: &[&Suite],
         server: Option<&Server>,
-    ) -> Result<Tally> {
-        let limit = if self.soak { SOAK_LIMIT } else { SUITE_LIMIT };
-        let mut tally = match suite.script {
-            Some(script) => script.run(workspace, self.soak, limit)?,
-            None => self.run_cargo(workspace, suite, server, limit)?,
-        };
-        if tally.ran() == 0 {
-            tally.fail("ran no test at all");
+    ) -> Result<Vec<Ran>> {
+        if suites.is_empty() {
+            return Ok(Vec::new());
         }
-        Ok(tally)
-    }
-
-    fn run_cargo(
-        &self,
-        workspace: &Workspace,
-        suite: &Suite,
-        server: Option<&Server>,
-        limit: Duration,
-    ) -> Result<Tally> {
-        let mut command = workspace.cargo("test");
-        command.args(suite.cargo_arguments()).env_remove(postgres::VARIABLE);
-        if let Some(server) = server {
-            command.env(postgres::VARIABLE, server.url());
+        let mut command = nextest::command(workspace, suites)?;
+        command.arg("--no-tests=pass").args(&self.filter);
+        command.env_remove(postgres::VARIABLE).envs(self.env(server));
+        if server.is_some() {
+            // Tests of PostgreSQL alone are ignored on SQLite.
+            command.arg("--run-ignored=all");
         }
         if self.soak {
-            command.env("YUNLING_SOAK", "1");
+            command.arg("--profile=soak");
         }
-        watched::run(&mut command, limit, Tally::read_line)
+        let whole = watched::run(&mut command, self.limit(), Tally::read_line)?;
+        let of_suite = |suite: &&Suite| {
+            let mut tally = Tally::default();
+            for test in whole.tests.iter().filter(|test| suite.contains(test)) {
+                tally.count(test.clone());
+            }
+            let took = tally.tests.iter().map(|test| test.took).sum();
+            Ran { suite: (*suite).clone(), tally, took }
+        };
+        let mut ran: Vec<Ran> = suites.iter().map(of_suite).collect();
+        // A failure of the run itself, such as a timeout, belongs to no test.
+        for failure in &whole.failures {
+            if !ran.iter().any(|ran| ran.tally.failures.contains(failure)) {
+                ran[0].tally.fail(format!("nextest: {failure}"));
+            }
+        }
+        Ok(ran)
+    }
+
+    fn env(&self, server: Option<&Server>) -> Vec<(&'static str, String)> {
+        let database = server.map(|server| (postgres::VARIABLE, server.url()));
+        database.into_iter().chain(self.soak.then(|| ("YUNLING_SOAK", "1".to_owned()))).collect()
+    }
+
+    fn limit(&self) -> Duration {
+        if self.soak { SOAK_LIMIT } else { RUN_LIMIT }
+    }
+}
+
+impl Ran {
+    /// Catches a suite or filter that a renamed module has left without tests.
+    fn fail_if_empty(&mut self) {
+        if self.tally.ran() == 0 {
+            self.tally.fail("ran no test at all");
+        }
+        for filter in self.suite.filters {
+            if !self.tally.tests.iter().any(|test| test.name.contains(filter)) {
+                self.tally.fail(format!("no test name contains `{filter}`"));
+            }
+        }
     }
 }
 

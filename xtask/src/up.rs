@@ -2,7 +2,7 @@
 
 use crate::console;
 use crate::provision;
-use crate::workspace::{Workspace, show};
+use crate::workspace::{Workspace, run, show};
 use anyhow::{Result, anyhow};
 use std::ffi::OsString;
 use std::os::unix::process::CommandExt;
@@ -25,7 +25,14 @@ impl Up {
             "xtask: building into {} (the first build compiles some 450 libraries; later ones take seconds)",
             workspace.target_dir().display()
         );
-        if let Err(error) = console::build(workspace) {
+        // Only the binary embeds the console, so the libraries can compile beside it.
+        workspace.claim_target_dir()?;
+        let console = std::thread::scope(|scope| {
+            let console = scope.spawn(|| console::build(workspace));
+            run(workspace.cargo("build").args(["--workspace", "--lib"]))?;
+            console.join().map_err(|_| anyhow!("the console build panicked"))
+        })?;
+        if let Err(error) = console {
             eprintln!("xtask: the product starts without its console: {error:#}");
         }
         let binary = workspace.build_yunling()?;

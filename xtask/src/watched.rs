@@ -32,14 +32,18 @@ fn run_echoing(
     echo: impl Write + Send + 'static,
 ) -> Result<Tally> {
     let shown = show(command);
+    // nextest reports on standard error, scripts on standard output.
+    let (output, writer) = std::io::pipe()?;
     let mut child = command
         .stdin(Stdio::null())
-        .stdout(Stdio::piped())
+        .stdout(writer.try_clone()?)
+        .stderr(writer)
         .spawn()
         .with_context(|| format!("cannot start `{shown}`"))?;
-    let stdout = child.stdout.take().context("the child has no output to read")?;
+    // Closes our ends of the pipe, so that it ends with the child.
+    command.stdout(Stdio::null()).stderr(Stdio::null());
     let tally = Arc::new(Mutex::new(Tally::default()));
-    let closed = read_in_background(stdout, echo, read, Arc::clone(&tally));
+    let closed = read_in_background(output, echo, read, Arc::clone(&tally));
 
     let started = Instant::now();
     let mut hung = false;
@@ -103,14 +107,14 @@ mod tests {
         // not to our own output: an xtask that runs these tests would count the verdicts in it
         let mut command = Command::new("sh");
         command.args(["-c", script]);
-        run_echoing(&mut command, limit, Tally::read_line, std::io::sink()).unwrap()
+        run_echoing(&mut command, limit, Tally::read_script_line, std::io::sink()).unwrap()
     }
 
     const LONG: Duration = Duration::from_secs(60);
 
     #[test]
     fn verdicts_are_counted() {
-        let tally = shell("echo 'test result: ok. 2 passed; 0 failed; 1 ignored'", LONG);
+        let tally = shell("echo '2 passed, 0 failed, 1 skipped'", LONG);
         assert_eq!(tally, Tally { passed: 2, ignored: 1, ..Tally::default() });
     }
 
@@ -122,8 +126,7 @@ mod tests {
 
     #[test]
     fn failed_tests_are_not_counted_twice() {
-        let tally =
-            shell("echo 'test result: FAILED. 0 passed; 1 failed; 0 ignored'; exit 101", LONG);
+        let tally = shell("echo '0 passed, 1 failed'; exit 101", LONG);
         assert_eq!(tally.failed, 1);
     }
 

@@ -44,20 +44,19 @@ impl Workspace {
 
     /// A cargo command in the workspace's root, on the shared target directory.
     ///
-    /// Incremental compilation is off unless the caller's environment says otherwise: it is part of
-    /// a build's identity, and CI, `up` and tests must find each other's work.
+    /// CI builds each commit once, so it does not pay for incremental compilation.
     pub(crate) fn cargo(&self, subcommand: &str) -> Command {
         let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
         let mut command = Command::new(cargo);
-        command.current_dir(&self.root).arg(subcommand).env("CARGO_TARGET_DIR", &self.target_dir);
+        command
+            .current_dir(&self.root)
+            .args(subcommand.split(' '))
+            .env("CARGO_TARGET_DIR", &self.target_dir);
         for (name, _) in std::env::vars_os().filter(|(name, _)| is_of_this_package(name)) {
             command.env_remove(name);
         }
-        if std::env::var_os("CARGO_INCREMENTAL").is_none() {
-            command.env("CARGO_INCREMENTAL", "0");
-        }
         if std::env::var_os("CI").is_some() && subcommand != "clean" {
-            command.arg("--locked");
+            command.arg("--locked").env("CARGO_INCREMENTAL", "0");
         }
         command
     }

@@ -22,13 +22,13 @@ const ROOMS: &[Room] = &[
     Room {
         name: "yunling-switch",
         imports: &["yunling-switch-contract"],
-        tests_import: &["yunling-carrier-sim", "yunling-fuzz"],
+        tests_import: &["yunling-carrier-sim", "yunling-fuzz", "yunling-test-ports"],
         never_links: &["sea-orm", "sqlx", "poem"],
     },
     Room {
         name: "yunling-carrier-sim",
         imports: &[],
-        tests_import: &[],
+        tests_import: &["yunling-test-ports"],
         never_links: &["rsipstack"],
     },
     Room {
@@ -67,7 +67,7 @@ const ROOMS: &[Room] = &[
             "yunling-switch-contract",
             "yunling-workers",
         ],
-        tests_import: &["yunling-fuzz"],
+        tests_import: &["yunling-fuzz", "yunling-test-ports"],
         never_links: &[],
     },
     Room {
@@ -77,6 +77,7 @@ const ROOMS: &[Room] = &[
         never_links: &["sea-orm", "sqlx", "poem"],
     },
     Room { name: "yunling-fuzz", imports: &[], tests_import: &[], never_links: IMPURE },
+    Room { name: "yunling-test-ports", imports: &[], tests_import: &[], never_links: &[] },
     Room { name: "xtask", imports: &[], tests_import: &[], never_links: &["tokio"] },
 ];
 

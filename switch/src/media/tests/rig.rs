@@ -2,7 +2,6 @@
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
 use std::ops::RangeInclusive;
-use std::sync::atomic::{AtomicU16, Ordering};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -118,24 +117,7 @@ impl Rig {
     }
 }
 
-/// Ports that nothing uses, below those that the system gives out by itself (so that no peer's
-/// socket takes one in between), and never the same ones twice in a run.
-pub(super) fn free_ports(pairs: u16) -> RangeInclusive<u16> {
-    static TAKEN: AtomicU16 = AtomicU16::new(0);
-    const FIRST: u16 = 10_000;
-    const COUNT: u16 = 9_000;
-    // Runs at the same time begin in different places.
-    let beginning = std::process::id().wrapping_mul(2_654_435_761) >> 16;
-    loop {
-        let taken = TAKEN.fetch_add(pairs * 2, Ordering::Relaxed);
-        let offset = (beginning + u32::from(taken)) % u32::from(COUNT);
-        let first = (FIRST + u16::try_from(offset).unwrap()) & !1;
-        let last = first + pairs * 2 - 1;
-        if (first..=last).all(|port| UdpSocket::bind((HERE, port)).is_ok()) {
-            return first..=last;
-        }
-    }
-}
+pub(super) use yunling_test_ports::pairs as free_ports;
 
 /// The far end of a leg.
 pub(super) struct Peer {

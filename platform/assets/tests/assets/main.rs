@@ -1,0 +1,5 @@
+//! Tests of prompt packs and audio import.
+
+mod hostile;
+mod import;
+mod packs;

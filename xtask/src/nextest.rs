@@ -1,0 +1,50 @@
+//! Runs Rust tests with cargo-nextest. `.config/nextest.toml` decides which run in parallel.
+
+use crate::packages;
+use crate::suite::Suite;
+use crate::workspace::{Workspace, run};
+use anyhow::Result;
+use std::collections::BTreeSet;
+use std::process::{Command, Stdio};
+
+/// The version to install when the machine has none that `.config/nextest.toml` accepts.
+const VERSION: &str = "0.9.143";
+
+/// Installs cargo-nextest into the target directory if it is missing or too old.
+pub(crate) fn provision(workspace: &Workspace) -> Result<()> {
+    let cargo = || -> Result<Command> {
+        let mut cargo = Command::new("cargo");
+        cargo.current_dir(workspace.root()).env_remove("RUSTC_WORKSPACE_WRAPPER");
+        with_tools(workspace, cargo)
+    };
+    let mut check = cargo()?;
+    check.args(["nextest", "show-config", "version"]).stdout(Stdio::null()).stderr(Stdio::null());
+    if check.status()?.success() {
+        return Ok(());
+    }
+    run(cargo()?
+        .args(["install", "cargo-nextest", "--locked", "--debug", "--version", VERSION, "--root"])
+        .arg(workspace.target_dir().join("tools")))
+}
+
+/// One run of `suites`. Always with `--workspace`: selecting a package would select other features
+/// and compile its dependencies again.
+pub(crate) fn command(workspace: &Workspace, suites: &[&Suite]) -> Result<Command> {
+    let mut command = workspace.cargo("nextest run");
+    command.args(["--workspace", "--color=never"]);
+    let targets: BTreeSet<String> = suites.iter().flat_map(|suite| suite.targets()).collect();
+    command.args(targets);
+    for suite in suites {
+        command.arg("-E").arg(suite.filterset());
+    }
+    with_tools(workspace, command)
+}
+
+fn with_tools(workspace: &Workspace, mut command: Command) -> Result<Command> {
+    // Only when needed: a change of PATH makes some build scripts run again.
+    let tools = workspace.target_dir().join("tools/bin");
+    if tools.exists() {
+        command.env("PATH", packages::path_with(&tools)?);
+    }
+    Ok(command)
+}
