@@ -23,7 +23,7 @@ impl Settings {
     /// # Errors
     /// [`FileError`] with the place and the field.
     pub fn from_text(name: &str, text: &str, folder: &Path) -> Result<Self, FileError> {
-        let mut settings: Self = yaml::parse(name, text)?;
+        let (mut settings, outline) = yaml::parse::<Self>(name, text)?;
         settings.data_dir = from_folder(folder, &settings.data_dir);
         for file in &mut settings.resources {
             *file = from_folder(folder, file);
@@ -55,7 +55,7 @@ impl Settings {
         }
         settings.database.url = database_url(folder, &settings.database.url);
         match settings.impossible() {
-            Some((path, problem)) => Err(FileError::at(name, text, &path, problem)),
+            Some((path, problem)) => Err(outline.error_at(&path, problem)),
             None => Ok(settings),
         }
     }

@@ -50,7 +50,7 @@ pub(super) fn problems(start: &str, edges: &Edges<'_>) -> Vec<(FieldPath, String
     problems
 }
 
-fn reached<'a>(start: &'a str, edges: &Edges<'a>) -> BTreeSet<&'a str> {
+pub(super) fn reached<'a>(start: &'a str, edges: &Edges<'a>) -> BTreeSet<&'a str> {
     let (mut reached, mut left) = (BTreeSet::new(), vec![start]);
     while let Some(step) = left.pop() {
         if reached.insert(step) {
@@ -101,7 +101,7 @@ mod tests {
     /// What is told of a flow of these steps, the first of which is `a`.
     fn told(steps: &str) -> String {
         let flow = format!("{{ name: f, start: a, steps: {{ {steps} }} }}");
-        let flow: FlowDoc = crate::yaml::parse("f.yaml", &flow).unwrap();
+        let flow: FlowDoc = crate::yaml::parse("f.yaml", &flow).unwrap().0;
         let problems = flow.problems().into_iter();
         problems.map(|(at, problem)| format!("{at}: {problem}\n")).collect()
     }

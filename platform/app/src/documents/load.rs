@@ -97,7 +97,7 @@ pub fn read_sent(name: &str, text: &str) -> Result<DocumentFile, FileErrors> {
 }
 
 fn read_in(file: &str, text: &str, around: Surroundings<'_>) -> Result<DocumentFile, FileErrors> {
-    let tenant: TenantFile = yaml::parse(file, text).map_err(FileErrors::one)?;
+    let (tenant, outline) = yaml::parse::<TenantFile>(file, text).map_err(FileErrors::one)?;
     let set = match &tenant.set {
         Some(set) => set.to_string(),
         None => Path::new(file)
@@ -105,8 +105,7 @@ fn read_in(file: &str, text: &str, around: Surroundings<'_>) -> Result<DocumentF
             .map_or_else(|| file.to_owned(), |name| name.to_string_lossy().into_owned()),
     };
     let mut taking = Taking {
-        file,
-        text,
+        outline,
         around,
         resources: Vec::new(),
         seen: HashMap::new(),
@@ -130,8 +129,7 @@ fn read_in(file: &str, text: &str, around: Surroundings<'_>) -> Result<DocumentF
 }
 
 struct Taking<'a> {
-    file: &'a str,
-    text: &'a str,
+    outline: yaml::Outline,
     around: Surroundings<'a>,
     resources: Vec<Resource>,
     seen: HashMap<ResourceId, FieldPath>,
@@ -328,7 +326,7 @@ impl Taking<'_> {
             // One of the databases has no place for it.
             self.wrong(at, "a text holds the character NUL: expected texts without it");
         }
-        let place = FileError::at(self.file, self.text, at, "");
+        let place = self.outline.error_at(at, "");
         let origin =
             Origin { file: place.file, line: place.line, column: place.column, path: place.path };
         let (mut given, mut kept) = (Vec::new(), Vec::new());
@@ -421,7 +419,7 @@ impl Taking<'_> {
     }
 
     fn wrong(&mut self, at: &FieldPath, problem: impl Into<String>) {
-        self.errors.push(FileError::at(self.file, self.text, at, problem));
+        self.errors.push(self.outline.error_at(at, problem));
     }
 }
 

@@ -1,10 +1,11 @@
 //! Reading YAML that people write: typed, and strict about unknown keys. Every failure says the
 //! file, the line, the column, the field and what was expected there.
 
+mod outline;
 mod path;
-mod probe;
 mod scalar;
 
+pub use outline::Outline;
 pub use path::{FieldPath, Step};
 pub use scalar::{Parsed, Text, Zone};
 
@@ -51,19 +52,6 @@ impl FileError {
             line: None,
             column: None,
             path: String::new(),
-            problem: problem.into(),
-        }
-    }
-
-    /// A failure of one field of a text that has been read well: the place is looked up in the text
-    /// again, the nearest field above standing in for one that is not written there.
-    pub fn at(file: &str, text: &str, path: &FieldPath, problem: impl Into<String>) -> Self {
-        let place = probe::locate(text, path);
-        Self {
-            file: file.to_owned(),
-            line: place.map(|(line, _)| line),
-            column: place.map(|(_, column)| column),
-            path: path.to_string(),
             problem: problem.into(),
         }
     }
@@ -114,12 +102,14 @@ impl fmt::Display for FileErrors {
 
 impl std::error::Error for FileErrors {}
 
-/// Reads one document.
+/// Reads one document, within the limits of depth and alias expansion.
 ///
 /// # Errors
 /// [`FileError`] with the place and the field.
-pub fn parse<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, FileError> {
-    serde_yaml::from_str(text).map_err(|error| explain(file, &error))
+pub fn parse<T: DeserializeOwned>(file: &str, text: &str) -> Result<(T, Outline), FileError> {
+    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
+    let outline = Outline::scan(file, text)?;
+    Ok((serde_yaml::from_str(text).map_err(|error| explain(file, &error))?, outline))
 }
 
 /// Takes serde_yaml's error apart: it prints `path: message at line L column C`.
@@ -212,13 +202,10 @@ mod tests {
     #[test]
     fn a_field_read_well_is_found_again() {
         let text = "a:\n  - b: 1\n    c: two\n";
-        let _: BTreeMap<String, serde_json::Value> = parse("t.yaml", text).unwrap();
+        let (_, outline) = parse::<BTreeMap<String, serde_json::Value>>("t.yaml", text).unwrap();
         let path = FieldPath::root().key("a").index(0).key("c");
-        assert_eq!(FileError::at("t.yaml", text, &path, "no").to_string(), "t.yaml:3:8 a[0].c: no");
+        assert_eq!(outline.error_at(&path, "no").to_string(), "t.yaml:3:8 a[0].c: no");
         let absent = FieldPath::root().key("a").index(0).key("d");
-        assert_eq!(
-            FileError::at("t.yaml", text, &absent, "no").to_string(),
-            "t.yaml:2:5 a[0].d: no"
-        );
+        assert_eq!(outline.error_at(&absent, "no").to_string(), "t.yaml:2:5 a[0].d: no");
     }
 }

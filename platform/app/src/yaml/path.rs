@@ -1,7 +1,7 @@
 use std::fmt;
 
 /// One step down into a document.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub enum Step {
     /// Into the value of a key.
     Key(String),
