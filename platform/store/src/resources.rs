@@ -83,6 +83,16 @@ pub async fn config_version(connection: &impl ConnectionTrait) -> Result<i64, St
         .ok_or_else(|| StoreError::Schema("meta has no config_version".to_owned()))
 }
 
+/// The configuration's version, locked until the transaction ends: two nodes cannot both commit a
+/// change that was checked against the same version.
+///
+/// # Errors
+/// Those of a write.
+pub async fn lock_config_version(tx: &impl ConnectionTrait) -> Result<i64, StoreError> {
+    tx.execute_unprepared("UPDATE meta SET value = value WHERE key = 'config_version'").await?;
+    config_version(tx).await
+}
+
 /// Every document, by kind, account and key.
 ///
 /// # Errors

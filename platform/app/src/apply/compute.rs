@@ -3,9 +3,9 @@
 
 use super::merge::{Fields, merge};
 use super::plan::{Action, Plan, Problem, Put, SecretChange, SecretEffect, Step, Write};
-use super::references;
 use super::secret_rule::{Marks, Verdict, judge, secrets_of};
 use super::stored::{Applied, CONSOLE, Owner, StoredDoc};
+use super::{consistency, references};
 use crate::documents::{DocumentFile, Resource, ResourceKind, SecretName};
 use crate::secrets::{Fingerprint, Plain};
 use serde::{Deserialize, Serialize};
@@ -21,7 +21,7 @@ pub struct Options {
     pub prune: bool,
 }
 
-type Id<'a> = (ResourceKind, &'a str, &'a str);
+pub(super) type Id<'a> = (ResourceKind, &'a str, &'a str);
 
 /// What applying these files would do.
 pub(super) fn compute(
@@ -45,6 +45,7 @@ pub(super) fn compute(
             if let Some(first) = named.insert(id, resource) {
                 plan.problems.push(Problem {
                     at: resource.origin.to_string(),
+                    field: None,
                     problem: format!(
                         "{} {} stands in two files, first at {}",
                         resource.kind, resource.key, first.origin
@@ -62,6 +63,7 @@ pub(super) fn compute(
         plan.problems.extend(files.iter().filter(|file| !file.set_given).map(no_set));
     }
     plan.problems.extend(references::newly_dangling(stored, files, &plan.steps));
+    plan.problems.extend(consistency::of_changes(stored, &plan.steps));
     plan
 }
 
@@ -267,6 +269,7 @@ fn merge_secrets(
 fn no_set(file: &DocumentFile) -> Problem {
     Problem {
         at: file.set.clone(),
+        field: None,
         problem: format!(
             "expected `set: NAME` in the file: prune deletes what a set applied earlier, and without it every file called {0} is one set (`set: {0}` keeps the one that it has)",
             file.set

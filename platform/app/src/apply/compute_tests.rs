@@ -257,3 +257,58 @@ fn a_plan_reads_well() {
     insta::assert_snapshot!(plan.to_string());
     insta::assert_json_snapshot!(plan);
 }
+
+fn problems_of(stored: &[StoredDoc], text: &str) -> Vec<String> {
+    let plan = plan_of(stored, &[file(text)], NO_FORCE);
+    plan.problems.into_iter().map(|problem| problem.problem).collect()
+}
+
+#[test]
+fn a_sid_or_inbound_number_of_another_account_is_refused() {
+    let account = |account: &str, sid: &str, number: &str| {
+        format!(
+            "accounts: [{{ sid: {account}, applications: [{{ sid: {sid} }}], \
+             inbound_numbers: [{{ number: '{number}', application: {sid} }}] }}]"
+        )
+    };
+    let mut stored = Vec::new();
+    carry_out(&mut stored, plan_of(&[], &[file(&account("a", "x", "01080001001"))], NO_FORCE));
+    assert!(problems_of(&stored, &account("b", "y", "01080001002")).is_empty());
+    let same = account("b", "x", "+86 10 8000 1001");
+    assert_eq!(
+        problems_of(&stored, &same),
+        [
+            "sid \"x\" is used by another account",
+            "number \"01080001001\" is used by another account"
+        ]
+    );
+
+    // Duplicates that an earlier release stored do not keep a node from applying its files.
+    carry_out(&mut stored, plan_of(&[], &[file(&same)], NO_FORCE));
+    assert!(problems_of(&stored, &same).is_empty());
+    assert_eq!(problems_of(&stored, &same.replace("sid: x", "sid: x, name: new")).len(), 1);
+}
+
+#[test]
+fn a_routing_loop_is_refused_unless_it_waits_for_input() {
+    let again = "again: { transfer: { to: { flow: f } } }";
+    let menu =
+        "menu: { say: [{ type: digits, content: '1' }], keys: { '1': again }, otherwise: again }";
+    let cases = [
+        (format!("flows: [{{ name: f, start: again, steps: {{ {again} }} }}]"), Some("flow f → flow f")),
+        (format!("flows: [{{ name: f, start: m, steps: {{ m: {{ {menu} }}, {again} }} }}]"), None),
+        (
+            "queues: [{ name: p, when_nobody: { queue: q } }, { name: q, when_nobody: { queue: p } }]".into(),
+            Some("queue p → queue q → queue p"),
+        ),
+        (
+            "inbound_numbers: [{ number: '01080001001', application: x, to: { number: '010-80001001' } }]".into(),
+            Some("inbound_number 01080001001 → inbound_number 01080001001"),
+        ),
+    ];
+    for (lists, path) in cases {
+        let text = format!("accounts: [{{ sid: a, applications: [{{ sid: x }}], {lists} }}]");
+        let expected = path.map(|path| format!("routing loop with no wait or input: {path}"));
+        assert_eq!(problems_of(&[], &text).first(), expected.as_ref(), "{lists}");
+    }
+}

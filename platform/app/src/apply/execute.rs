@@ -152,7 +152,11 @@ async fn encode_media(app: &App, plan: &mut Plan) -> Result<(), StoreError> {
                 step.notes.extend(report.warnings.into_iter().map(|warning| warning.text));
             }
             Err(problem) => {
-                plan.problems.push(Problem { at: format!("{}.file", put.origin), problem });
+                plan.problems.push(Problem {
+                    at: format!("{}.file", put.origin),
+                    field: None,
+                    problem,
+                });
             }
         }
     }
@@ -315,7 +319,7 @@ async fn commit(
         .writer()
         .write_patiently(Lane::Live, move |tx| {
             Box::pin(async move {
-                if resources::config_version(tx).await? != version {
+                if resources::lock_config_version(tx).await? != version {
                     return Ok(None);
                 }
                 // Another request's by now: the next try finds its answer.

@@ -5,6 +5,7 @@
 //! are initial values only.
 
 mod compute;
+mod consistency;
 mod execute;
 mod merge;
 mod plan;
@@ -15,6 +16,7 @@ mod secret_rule;
 mod stored;
 
 pub use compute::Options;
+pub(crate) use consistency::warn_of_inconsistencies;
 pub use execute::{ApplyError, apply, plan};
 pub(crate) use execute::{carry_out, plan_removal, token_credential};
 pub use merge::{FieldChange, FieldConflict, Fields, Merged, merge};

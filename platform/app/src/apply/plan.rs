@@ -99,6 +99,9 @@ pub enum SecretEffect {
 pub struct Problem {
     /// Where: `tenant.yaml:7:12 accounts[0].caller_ids[0]`, or the stored resource.
     pub at: String,
+    /// The invalid field, if the problem is a value and not a missing resource.
+    #[serde(skip)]
+    pub field: Option<String>,
     /// What is wrong and what was expected.
     pub problem: String,
 }

@@ -1,5 +1,6 @@
 //! What refers to something that is not there once the plan has been carried out.
 
+use super::compute::Id;
 use super::plan::{Problem, Step, Write};
 use super::stored::StoredDoc;
 use crate::documents::{DocumentFile, ResourceKind, references};
@@ -17,9 +18,12 @@ pub(super) fn newly_dangling(
     after
 }
 
-/// The configuration as the plan leaves it, and what dangles in it.
-fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec<Problem> {
-    let mut after: BTreeMap<(ResourceKind, &str, &str), &super::merge::Fields> = stored
+/// Every document by kind, account and key.
+pub(super) type Configuration<'a> = BTreeMap<Id<'a>, &'a super::merge::Fields>;
+
+/// The configuration as the steps leave it.
+pub(super) fn after<'a>(stored: &'a [StoredDoc], steps: &'a [Step]) -> Configuration<'a> {
+    let mut after: Configuration<'a> = stored
         .iter()
         .map(|row| ((row.kind, row.account.as_str(), row.key.as_str()), &row.fields))
         .collect();
@@ -31,6 +35,11 @@ fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec
             None => {}
         }
     }
+    after
+}
+
+fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec<Problem> {
+    let after = after(stored, steps);
     let places: HashMap<(ResourceKind, &str, &str), String> = files
         .iter()
         .flat_map(|file| &file.resources)
@@ -48,7 +57,11 @@ fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec
     for (id @ (kind, account, key), fields) in &after {
         let mut needs = |wanted: ResourceKind, of: &str, name: &str| {
             if !after.contains_key(&(wanted, of, name)) {
-                problems.push(Problem { at: place(id), problem: missing(wanted, name) });
+                problems.push(Problem {
+                    at: place(id),
+                    field: None,
+                    problem: missing(wanted, name),
+                });
             }
         };
         if !account.is_empty() && *kind != ResourceKind::Account {
@@ -72,7 +85,7 @@ fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec
                 let problem = format!(
                     "parent: {parent:?} is a sub-account itself: there is one level of them"
                 );
-                problems.push(Problem { at, problem });
+                problems.push(Problem { at, field: None, problem });
             }
         }
     }

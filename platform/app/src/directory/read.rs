@@ -3,7 +3,7 @@
 use super::build::{Ingredients, build};
 use super::{AllowedAddresses, Credential, CredentialKind, Directory};
 use crate::App;
-use crate::apply::StoredDoc;
+use crate::apply::{self, StoredDoc};
 use crate::principal::Scope;
 use crate::secrets::TokenHash;
 use std::collections::BTreeSet;
@@ -32,6 +32,9 @@ pub(crate) async fn current_rows(app: &App) -> Result<(i64, Vec<StoredDoc>), Sto
 /// A fresh snapshot.
 pub(crate) async fn read(app: &App) -> Result<Directory, StoreError> {
     let (version, docs) = current_rows(app).await?;
+    if app.directory().version() < 0 {
+        apply::warn_of_inconsistencies(&docs);
+    }
     let credentials = credentials::platform_side::load_valid(app.store().reader()).await?;
     let draining = trunk_states::draining(app.store().reader()).await?;
     let ingredients = Ingredients {

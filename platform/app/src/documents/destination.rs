@@ -26,6 +26,12 @@ impl DestinationDoc {
         (!one).then(|| (at.clone(), "expected one of queue, flow, agent and number".to_owned()))
     }
 
+    /// The resource that takes the call next. A number may be one of the account's own.
+    pub(super) fn hop(&self) -> Option<Reference> {
+        let number = self.number.as_ref();
+        self.reference().or(number.map(|number| (ResourceKind::InboundNumber, number.to_string())))
+    }
+
     pub(super) fn reference(&self) -> Option<Reference> {
         let queue = self.queue.as_ref().map(|name| (ResourceKind::Queue, name.to_string()));
         let flow = self.flow.as_ref().map(|name| (ResourceKind::Flow, name.to_string()));

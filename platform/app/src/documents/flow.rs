@@ -311,6 +311,25 @@ impl StepDoc {
 }
 
 impl FlowDoc {
+    /// The queues and transfer targets that a call reaches without waiting or input.
+    pub(super) fn immediate_hops(&self) -> Vec<Reference> {
+        let passing = self.steps.iter().filter(|(_, step)| {
+            step.play.is_some()
+                || step.hours.is_some()
+                || step.choose.is_some()
+                || step.ask.is_some()
+        });
+        let edges = passing.map(|(name, step)| (name.as_str(), step.edges())).collect();
+        let reached = flow_paths::reached(self.start.as_str(), &edges);
+        let steps = self.steps.iter().filter(|(name, _)| reached.contains(name.as_str()));
+        steps
+            .filter_map(|(_, step)| match &step.queue {
+                Some(step) => Some((ResourceKind::Queue, step.queue.to_string())),
+                None => step.transfer.as_ref()?.to.hop(),
+            })
+            .collect()
+    }
+
     fn voices(&self) -> impl Iterator<Item = &str> {
         let said = self.steps.values().flat_map(StepDoc::said);
         said.flat_map(|(_, say)| say::voices(say))

@@ -46,7 +46,7 @@ pub use inbound_number::InboundNumberDoc;
 pub use initial::SecretField;
 pub(crate) use load::fields;
 pub use load::{DocumentFile, load, read, read_sent};
-pub(crate) use order::{in_order, references};
+pub(crate) use order::{immediate_hops, in_order, references};
 pub use queue::{
     AnnouncementDoc, CallBackDoc, PressedKey, QueueDoc, QueueStrategy, ServiceLevelDoc,
 };

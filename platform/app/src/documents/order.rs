@@ -33,6 +33,19 @@ pub(crate) fn references(kind: ResourceKind, fields: &Fields) -> Vec<Reference> 
     }
 }
 
+/// Where a document can send a call without waiting or input.
+pub(crate) fn immediate_hops(kind: ResourceKind, fields: &Fields) -> Vec<Reference> {
+    let to = match kind {
+        ResourceKind::Flow => {
+            return read::<FlowDoc>(fields).map(|flow| flow.immediate_hops()).unwrap_or_default();
+        }
+        ResourceKind::Queue => read::<QueueDoc>(fields).ok().and_then(|queue| queue.when_nobody),
+        ResourceKind::InboundNumber => read::<InboundNumberDoc>(fields).ok().and_then(|did| did.to),
+        _ => None,
+    };
+    to.and_then(|to| to.hop()).into_iter().collect()
+}
+
 fn read<D: DeserializeOwned>(fields: &Fields) -> Result<D, serde_json::Error> {
     D::deserialize(serde_json::Value::Object(fields.clone()))
 }

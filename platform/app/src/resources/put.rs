@@ -50,6 +50,9 @@ pub(super) async fn put_answering(
     for _ in 0..MOST_TRIES {
         let plan = plan(app, editor, kind, key, sent.clone(), condition).await?;
         if let Some(first) = plan.problems.first() {
+            if let Some(field) = &first.field {
+                return Err(Refusal::field(BAD_PARAMETER, field, &first.problem));
+            }
             let lines = plan.problems.iter().map(|problem| problem.problem.as_str());
             let detail = lines.collect::<Vec<_>>().join("\n");
             tracing::debug!(at = %first.at, "a document refers to what is not there");
