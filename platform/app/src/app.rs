@@ -22,6 +22,7 @@ use std::fmt;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, OnceLock};
+use std::time::Instant;
 use tokio::sync::watch;
 use yunling_assets::Packs;
 use yunling_domain::error_code::SHUTTING_DOWN;
@@ -81,6 +82,8 @@ struct Inner {
     directory: ArcSwap<Directory>,
     /// One rebuild of the directory at a time, so that an older snapshot never replaces a newer one.
     rebuilding: tokio::sync::Mutex<()>,
+    /// When the last successful [`App::refresh`] began.
+    refreshed_at: tokio::sync::Mutex<Instant>,
     media: MediaCache,
     import_room: ImportRoom,
     batch_room: BatchRoom,
@@ -121,6 +124,7 @@ impl App {
             parts,
             directory: ArcSwap::from_pointee(Directory::empty()),
             rebuilding: tokio::sync::Mutex::new(()),
+            refreshed_at: tokio::sync::Mutex::new(Instant::now()),
             media,
             import_room: ImportRoom::default(),
             batch_room: BatchRoom::default(),
@@ -180,6 +184,40 @@ impl App {
     /// The configuration cannot be read; the old snapshot stays in force.
     pub async fn reload(&self) -> Result<(), StoreError> {
         let _one_at_a_time = self.0.rebuilding.lock().await;
+        self.rebuild().await
+    }
+
+    /// Brings the directory up to at least `version`.
+    ///
+    /// # Errors
+    /// The configuration cannot be read; the old snapshot stays in force.
+    pub async fn catch_up(&self, version: i64) -> Result<(), StoreError> {
+        if self.directory().version() < version {
+            let _one_at_a_time = self.0.rebuilding.lock().await;
+            if self.directory().version() < version {
+                self.rebuild().await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Brings into force every change that any node committed before this call. Concurrent callers
+    /// share one query.
+    ///
+    /// # Errors
+    /// The configuration cannot be read; the old snapshot stays in force.
+    pub async fn refresh(&self) -> Result<(), StoreError> {
+        let called_at = Instant::now();
+        let mut refreshed_at = self.0.refreshed_at.lock().await;
+        if *refreshed_at <= called_at {
+            let began = Instant::now();
+            self.catch_up(directory::stored_version(self).await?).await?;
+            *refreshed_at = began;
+        }
+        Ok(())
+    }
+
+    async fn rebuild(&self) -> Result<(), StoreError> {
         let fresh = directory::read(self).await?;
         tracing::info!(
             version = fresh.version(),

@@ -11,6 +11,7 @@ mod download;
 mod export_link;
 mod fallback;
 mod file_head;
+mod fresh_config;
 mod guides;
 mod idempotency_key;
 mod language;
@@ -67,6 +68,7 @@ pub(crate) fn mount(
         .with(ctc::AllowPages)
         .with(soft_version::StripSoftVersion)
         .with(request_log::NoteRequests(app.clone()))
+        .before(fresh_config::refresh)
         .data(app)
         .data(operator)
 }

@@ -19,7 +19,7 @@ use yunling_store::attempts::platform_side::{
 };
 use yunling_store::attempts::{Attempt, AttemptLane};
 use yunling_store::batches::platform_side::park;
-use yunling_store::{BULK_ROWS, Lane, StoreError};
+use yunling_store::{BULK_ROWS, Lane, StoreError, resources};
 
 use super::LEASE_MS;
 use super::admission::Full;
@@ -84,6 +84,9 @@ pub(crate) struct Dispatcher {
     withheld: Vec<i64>,
     /// When the leases of claimed rows were renewed.
     renewed_at: Micros,
+    /// The configuration version at the last claim. No claimed row was accepted under a later one,
+    /// and none is dialled under an earlier one.
+    config_version: i64,
 }
 
 /// What decides which limits a row meets.
@@ -123,7 +126,17 @@ impl Dispatcher {
     ) -> Self {
         let (waiting, parked, withheld) = (Waiting::default(), Vec::new(), Vec::new());
         let renewed_at = shell.app.clock().now();
-        Self { shell, poked, draining, running, waiting, parked, withheld, renewed_at }
+        Self {
+            shell,
+            poked,
+            draining,
+            running,
+            waiting,
+            parked,
+            withheld,
+            renewed_at,
+            config_version: 0,
+        }
     }
 
     /// Dispatches until the node drains; gives back what it held and did not dial.
@@ -156,6 +169,7 @@ impl Dispatcher {
         self.shell.desk.tick(now);
         self.shell.talks.expire();
         self.let_go_of_lapsed(now);
+        self.shell.app.catch_up(self.config_version).await?;
         let mut outlook = Outlook::default();
         let mut more = true;
         while more && !self.draining.is_cancelled() {
@@ -167,6 +181,7 @@ impl Dispatcher {
             outlook = self.look().await?;
             let room = self.waiting.room().map(|room| room.min(CLAIM));
             let claimed = self.claim(room, &outlook).await?;
+            let caught_up = self.shell.app.catch_up(self.config_version).await;
             more = claimed.expired.len() == CLAIM
                 || room.iter().any(|room| *room > 0 && claimed.due.len() >= *room);
             for attempt in claimed.expired {
@@ -182,6 +197,8 @@ impl Dispatcher {
                 let story = self.story_of(&attempt);
                 self.waiting.put(Waiter { attempt, story, until: None, waited_for: None });
             }
+            // Only now, so that the claimed rows are kept for the next round.
+            caught_up?;
         }
         self.start_waiting();
         if self.park().await? {
@@ -201,7 +218,7 @@ impl Dispatcher {
 
     /// Claims what was seen, where it may.
     async fn claim(
-        &self,
+        &mut self,
         room: [usize; AttemptLane::ALL.len()],
         outlook: &Outlook,
     ) -> Result<Claimed, StoreError> {
@@ -223,9 +240,15 @@ impl Dispatcher {
             return Ok(Claimed::default());
         }
         let writer = self.shell.app.store().writer();
-        writer
-            .write(Lane::Live, move |tx| Box::pin(async move { claim_due(tx, &claim).await }))
-            .await
+        let (claimed, version) = writer
+            .write(Lane::Live, move |tx| {
+                Box::pin(async move {
+                    Ok((claim_due(tx, &claim).await?, resources::config_version(tx).await?))
+                })
+            })
+            .await?;
+        self.config_version = version;
+        Ok(claimed)
     }
 
     fn is_record_behind(&self) -> bool {

@@ -10,6 +10,7 @@ mod calls_click;
 mod calls_notice;
 mod calls_trunk_states;
 mod calls_trunks;
+mod cluster_config;
 mod console;
 mod crash_batch;
 mod crash_campaign;

@@ -40,6 +40,10 @@ pub struct Fed {
 /// Those of the database; whatever was not done is done the next time.
 pub async fn run(app: &App) -> Result<Fed, StoreError> {
     let campaigns = live(app.store().reader()).await?;
+    if !campaigns.is_empty() {
+        // A campaign may use an application or caller ID that another node has just added.
+        app.refresh().await?;
+    }
     for campaign in &campaigns {
         let went_on = async {
             recur::run(app, campaign).await?;
