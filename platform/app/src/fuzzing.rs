@@ -5,6 +5,7 @@
 
 use std::path::Path;
 
+use yunling_domain::csv;
 use yunling_fuzz::{Limits, Target};
 
 use crate::config::Settings;
@@ -180,5 +181,25 @@ fn any_body_is_an_object_or_refused() {
             assert!(!refusal.detail.is_empty() && refusal.detail.len() < 512, "{refusal}");
             (false, false, false)
         }
+    });
+}
+
+#[test]
+fn any_list_is_read_or_reported() {
+    let target = Target {
+        name: "lists",
+        run_by: "xtask test unit --filter any_list",
+        seeds: vec!["手机号,备注\r\n138 0010 0001,\"a\nb\"\r\n=\"01080001001\"\t1.38E+10\n".into()],
+        words: &["\"", "\"\"", ",", "\t", ";", "，", "\r", "\n", "sep=", "\u{feff}", "+86", "转"],
+        longest: 4_096,
+        limits: LIMITS,
+    };
+    target.run(|input| {
+        let text = String::from_utf8_lossy(input);
+        for row in csv::do_not_call::rows(&text) {
+            assert!(!row.numbers.is_empty() || row.problem.is_some(), "{row:?}");
+        }
+        let errors = csv::Records::of(&text).filter(Result::is_err).count();
+        (errors == 0, errors)
     });
 }

@@ -47,3 +47,39 @@ async fn a_file_is_taken_line_by_line() {
     let refusal = upload::run(app, &changing, vec![0xff, 0xff, 0xff].into()).await.unwrap_err();
     assert_eq!(refusal.field.as_deref(), Some("body"));
 }
+
+#[tokio::test]
+async fn every_number_of_an_untidy_file_is_listed() {
+    let world = World::open().await;
+    let (changing, reading) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
+    let cases = [
+        ("cr-line-ends.csv", 3),
+        ("direction-marks.csv", 3),
+        ("ditto-marks.csv", 4),
+        ("fullwidth-commas.txt", 3),
+        ("id-in-first-column.csv", 3),
+        ("number-in-second-column.csv", 3),
+        ("one-line.txt", 5),
+        ("stray-quotes.csv", 5),
+        ("tabs.txt", 3),
+        ("two-columns.csv", 4),
+        ("workbook.xlsx", 3),
+    ];
+    for (name, numbers) in cases {
+        let path = format!("{}/fixtures/dnc-{name}", env!("CARGO_MANIFEST_DIR"));
+        let file = std::fs::read(path).unwrap();
+        let uploaded = upload::run(&world.app, &changing, file.into()).await.unwrap();
+        assert_eq!(uploaded.added, numbers, "{name}: {uploaded:?}");
+        assert!(
+            uploaded.reasons.iter().all(|(_, why)| why == "header row"),
+            "{name}: {uploaded:?}"
+        );
+    }
+    let page = PageRequest { limit: 100, ..PAGE };
+    let listed = list::run(&world.app, &reading, None, &page).await.unwrap().rows;
+    assert_eq!(listed.iter().filter(|one| one.number.starts_with("+861380100")).count(), 39);
+
+    let one_line: String = (0..1_000).map(|n| format!("139{:08},", n / 2)).collect();
+    let uploaded = upload::run(&world.app, &changing, one_line.into_bytes().into()).await.unwrap();
+    assert_eq!((uploaded.added, uploaded.duplicates, uploaded.rejected), (500, 500, 0));
+}

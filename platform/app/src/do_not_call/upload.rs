@@ -1,21 +1,19 @@
-//! Puts many numbers on the account's do-not-call list: a CSV file whose first column holds the
-//! numbers, and whose second, where there is one, notes. A line that is no number is passed over and
-//! told, a head too.
+//! Adds the numbers of a CSV, text or .xlsx file to the account's do-not-call list.
 
 use super::note;
 use crate::principal::{Granted, SendNotices};
 use crate::{App, Refusal, background, list_text};
 use std::collections::HashSet;
 use std::sync::Arc;
-use yunling_domain::csv::Records;
+use yunling_domain::csv;
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 use yunling_domain::{Micros, Number};
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::do_not_call::{self, Listed};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
 
-/// Lines that are told one by one.
-const MOST_TOLD: usize = 100;
+/// How many rejected rows are reported individually.
+const MAX_REASONS: usize = 10_000;
 
 /// What came of a file.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -24,7 +22,9 @@ pub struct Uploaded {
     pub added: u64,
     /// Numbers that were there.
     pub known: u64,
-    /// Lines that are no numbers.
+    /// Numbers that the file repeats.
+    pub duplicates: u64,
+    /// Rows that were not listed, or only in part.
     pub rejected: u64,
     /// The first of them: line and reason.
     pub reasons: Vec<(u32, String)>,
@@ -41,7 +41,7 @@ pub async fn run(
     file: Arc<[u8]>,
 ) -> Result<Uploaded, Refusal> {
     if file.is_empty() {
-        let expected = "the file is empty: expected a number in the first column of each line";
+        let expected = "the file is empty: expected a number on each line";
         return Err(Refusal::field(BAD_PARAMETER, "body", expected));
     }
     let (now, who) = (app.clock().now(), caller.who().to_owned());
@@ -85,26 +85,20 @@ fn read(file: &[u8], added_by: &str, now: Micros) -> Result<(Vec<Listed>, Upload
     let text = list_text::read(file)?;
     let (mut listed, mut uploaded) = (Vec::new(), Uploaded::default());
     let mut seen = HashSet::new();
-    for record in Records::of(&text) {
-        let (line, number, text) = match record {
-            Ok(record) => {
-                let field = |n: usize| record.fields.get(n).map_or("", String::as_str);
-                let number = Number::parse_dialable(field(0)).map_err(|error| error.to_string());
-                (record.line, number, note(field(1)))
+    for row in csv::do_not_call::rows(&text) {
+        let note = note(&row.note);
+        for number in row.numbers.iter().map(Number::stored) {
+            if seen.insert(number.clone()) {
+                let (note, added_by) = (note.clone(), added_by.to_owned());
+                listed.push(Listed { number, note, added_by, added_at: now });
+            } else {
+                uploaded.duplicates += 1;
             }
-            Err(error) => (error.line, Err(error.problem.to_string()), String::new()),
-        };
-        match number.map(|number| number.stored()) {
-            Ok(number) if seen.insert(number.clone()) => {
-                let added_by = added_by.to_owned();
-                listed.push(Listed { number, note: text, added_by, added_at: now });
-            }
-            Ok(_) => {}
-            Err(reason) => {
-                uploaded.rejected += 1;
-                if uploaded.reasons.len() < MOST_TOLD {
-                    uploaded.reasons.push((line, reason));
-                }
+        }
+        if let Some(problem) = row.problem {
+            uploaded.rejected += 1;
+            if uploaded.reasons.len() < MAX_REASONS {
+                uploaded.reasons.push((row.line, problem));
             }
         }
     }

@@ -7,11 +7,11 @@ use std::iter::{once, repeat_n};
 use super::contents::{CampaignContents, Variables};
 use crate::Number;
 use crate::contents::Content;
-use crate::csv::{CsvError, Record, Records, push_record, unmarked};
+use crate::csv::{CsvError, Record, Records, number_column, push_record, unmarked};
 use crate::parameter::{MAX_USERDATA_BYTES, userdata};
 
-/// Heads of the column of numbers.
-const NUMBER_HEADS: [&str; 6] = ["number", "to", "phone", "号码", "电话", "手机号"];
+/// How many rows above the header are skipped as titles.
+const MAX_TITLE_ROWS: usize = 20;
 /// Head of the column that callbacks echo.
 const USERDATA_HEAD: &str = "userdata";
 /// Head of the column with the callee's area code.
@@ -68,7 +68,9 @@ pub enum RosterError {
     #[error(transparent)]
     Head(#[from] CsvError),
     /// No column is one of numbers.
-    #[error("no column of numbers: expected one called {}", NUMBER_HEADS.join(", "))]
+    #[error(
+        "no column of numbers: expected one called number, phone, mobile, 号码, 电话 or 手机号"
+    )]
     NoNumbers,
     /// A column's name is there twice.
     #[error("two columns are called {0:?}")]
@@ -108,8 +110,10 @@ impl Columns {
         if let Some(twice) = names.iter().find(|name| !name.is_empty() && !seen.insert(*name)) {
             return Err(RosterError::SameName(twice.clone()));
         }
-        let find = |wanted: &str| names.iter().position(|name| name == wanted);
-        let lower = |name: &String| NUMBER_HEADS.contains(&name.to_lowercase().as_str());
+        let find = |wanted: &str| {
+            let exact = names.iter().position(|name| name == wanted);
+            exact.or_else(|| names.iter().position(|name| name.eq_ignore_ascii_case(wanted)))
+        };
         let places = places.iter().map(|place| match find(place) {
             Some(column) => Ok(((*place).to_owned(), column)),
             None => Err(RosterError::NoColumn((*place).to_owned())),
@@ -117,9 +121,10 @@ impl Columns {
         let is_own = |column: &usize| !REJECTED_HEADS.contains(&names[*column].as_str());
         Ok(Self {
             own: (0..names.len()).filter(is_own).collect(),
-            number: names.iter().position(lower).ok_or(RosterError::NoNumbers)?,
+            number: number_column(&names).ok_or(RosterError::NoNumbers)?,
             userdata: find(USERDATA_HEAD),
-            area: find(AREA_HEAD),
+            // Exact: a column `Area` more often holds a region than an area code.
+            area: names.iter().position(|name| name == AREA_HEAD),
             places: places.collect::<Result<_, _>>()?,
             count: names.len(),
         })
@@ -206,6 +211,22 @@ fn is_area(text: &str) -> bool {
     digits && text.starts_with('0') && matches!(text.len(), 3 | 4)
 }
 
+/// Skips title rows up to the header. A row with a phone number is never a title.
+fn header(records: impl Iterator<Item = Result<Record, CsvError>>) -> Result<Record, RosterError> {
+    let mut missing = RosterError::Empty;
+    for record in records.take(MAX_TITLE_ROWS + 1) {
+        let record = record?;
+        missing = RosterError::NoNumbers;
+        if record.fields.iter().any(|field| Number::parse_voice(unmarked(field)).is_ok()) {
+            break;
+        }
+        if number_column(&record.fields).is_some() {
+            return Ok(record);
+        }
+    }
+    Err(missing)
+}
+
 /// Reads a list. `has_media` says whether the application's media library has a file; `limit` is for
 /// rows of all kinds.
 ///
@@ -218,8 +239,9 @@ pub fn read(
     has_media: impl Fn(&str) -> bool,
     limit: usize,
 ) -> Result<Roster, RosterError> {
-    let mut records = Records::of(text);
-    let head = records.next().ok_or(RosterError::Empty)??;
+    let is_blank = |record: &Record| record.fields.iter().all(|field| field.trim().is_empty());
+    let mut records = Records::of(text).filter(|record| !record.as_ref().is_ok_and(is_blank));
+    let head = header(&mut records)?;
     // Contents whose places cannot be read were refused when the campaign was made.
     let columns = Columns::of(&head, &contents.places().unwrap_or_default())?;
     let mut roster = Roster { head: columns.row(&head.fields), ..Roster::default() };
@@ -318,6 +340,20 @@ mod tests {
         assert_eq!(roster.rejected[1].row, "戊,13800100003,goodbye,1,,");
         assert_eq!(roster.rejected[5].row, "\"壬,13800100007,hello,1,,,more\",,,,,");
         assert_eq!(roster.rejected[7].row, "\"\"\"子\"\"x,13800100008,hello,1,,\",,,,,");
+    }
+
+    #[test]
+    fn an_untidy_file_gives_the_same_entries() {
+        let clean = read_it("to,greeting,金额,userdata\n13800100001,hello,1,a\n").unwrap();
+        assert_eq!(clean.entries.len(), 1);
+        for text in [
+            "to,greeting,金额,userdata\r13800100001,hello,1,a\r",
+            "一月名单\t\t\n\t\t\n手机号码\tGREETING\t金额\tUserData\n'13800100001\thello\t1\ta\n\t\t\n",
+            "Mobile;greeting;金额;userdata\n=\"13800100001\";hello;1;a",
+        ] {
+            let roster = read_it(text).unwrap();
+            assert_eq!((&roster.entries, roster.rejected.len()), (&clean.entries, 0), "{text:?}");
+        }
     }
 
     #[test]

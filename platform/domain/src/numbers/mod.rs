@@ -12,6 +12,7 @@ mod trunk_form;
 
 pub use error::NumberError;
 pub use masked::masked;
+pub(crate) use normal::{fold, is_invisible};
 pub use prefix::{BadPrefix, Prefix};
 pub use trunk_form::{BadNumberFormat, NumberFormat, for_trunk, for_trunk_with_area, from_trunk};
 

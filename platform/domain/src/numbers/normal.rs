@@ -21,6 +21,7 @@ pub(super) struct Digits {
 /// Drops spaces, hyphens and parentheses, folds full-width forms, and refuses whatever could hide
 /// an extension (RESOLUTIONS, Numbers: refused, never swallowed).
 pub(super) fn normalise(text: &str) -> Result<Digits, NumberError> {
+    let text = text.replace(is_invisible, "");
     let text = text.trim();
     if text.chars().count() > MAX_CHARS {
         return Err(NumberError::TooLong { limit: MAX_CHARS });
@@ -47,8 +48,13 @@ pub(super) fn normalise(text: &str) -> Result<Digits, NumberError> {
     Ok(Digits { plus, digits })
 }
 
+/// Direction marks, zero-width characters and the like, which come with numbers copied from a phone.
+pub(crate) fn is_invisible(c: char) -> bool {
+    matches!(c, '\u{AD}' | '\u{200B}'..='\u{200F}' | '\u{202A}'..='\u{202E}' | '\u{2060}'..='\u{2069}' | '\u{FEFF}')
+}
+
 /// Full-width and typographic forms to ASCII.
-fn fold(c: char) -> char {
+pub(crate) fn fold(c: char) -> char {
     match c {
         // the full-width forms of ASCII: １, ＋, －, （, ｘ
         '\u{FF01}'..='\u{FF5E}' => char::from_u32(c as u32 - 0xFEE0).unwrap_or(c),

@@ -77,9 +77,11 @@ struct UploadedDoNotCall {
     added: u64,
     /// Numbers that were there.
     known: u64,
-    /// Lines that are no numbers; a head is one.
+    /// Numbers that the file repeats.
+    duplicates: u64,
+    /// Rows that were not listed, or only in part. A header row counts.
     rejected: u64,
-    /// The first hundred of them.
+    /// The first 10,000 of them.
     reasons: Vec<RejectedLine>,
 }
 
@@ -97,6 +99,7 @@ impl From<Uploaded> for UploadedDoNotCall {
         Self {
             added: uploaded.added,
             known: uploaded.known,
+            duplicates: uploaded.duplicates,
             rejected: uploaded.rejected,
             reasons: reasons.map(|(line, reason)| RejectedLine { line, reason }).collect(),
         }
@@ -167,8 +170,8 @@ impl DoNotCallApi {
 
     /// Upload numbers not to be called
     ///
-    /// The body is a CSV file in UTF-8 or GB18030 of at most 16 MiB: a number in the first column, a note in the
-    /// second if there is one. Lines that are no numbers are passed over and told. Needs the scope
+    /// The body is a CSV, text or .xlsx file of at most 16 MiB. Number columns are found by their headers
+    /// or contents. Every phone number is listed, or its row is reported in `reasons`. Needs the scope
     /// `notices:send`.
     #[oai(
         path = "/api/v1/do-not-call/upload",

@@ -1,5 +1,7 @@
 //! The text of a list of numbers as people's spreadsheets save it: UTF-8; GB18030 (GBK), which is what
-//! Excel on a Chinese Windows makes of "CSV"; or UTF-16 with its mark.
+//! Excel on a Chinese Windows makes of "CSV"; or UTF-16 with its mark. An .xlsx workbook becomes CSV.
+
+mod workbook;
 
 use crate::Refusal;
 use encoding_rs::{Encoding, GB18030, UTF_8};
@@ -12,6 +14,15 @@ use yunling_domain::error_code::BAD_PARAMETER;
 /// # Errors
 /// `BAD_PARAMETER` for bytes that are a text in none of the encodings.
 pub(crate) fn read(file: &[u8]) -> Result<Cow<'_, str>, Refusal> {
+    let invalid = |problem: &str| Refusal::field(BAD_PARAMETER, "body", problem);
+    if file.starts_with(b"PK\x03\x04") {
+        return workbook::to_csv(file).map(Cow::Owned).map_err(|problem| invalid(&problem));
+    }
+    if file.starts_with(b"\xd0\xcf\x11\xe0") {
+        return Err(invalid(
+            "this is an .xls or password-protected workbook: save it as .xlsx or CSV",
+        ));
+    }
     let text = match Encoding::for_bom(file) {
         Some((encoding, mark_bytes)) => {
             encoding.decode_without_bom_handling_and_without_replacement(&file[mark_bytes..])
@@ -24,7 +35,7 @@ pub(crate) fn read(file: &[u8]) -> Result<Cow<'_, str>, Refusal> {
     text.ok_or_else(|| {
         let expected = "expected CSV in UTF-8 or GB18030 (GBK), found another encoding: save the file \
                         as CSV UTF-8";
-        Refusal::field(BAD_PARAMETER, "body", expected)
+        invalid(expected)
     })
 }
 

@@ -1,5 +1,12 @@
-//! Comma-separated values as RFC 4180 has them, and as spreadsheets write them: a byte order mark,
-//! lines that end in LF alone, and empty lines are passed over.
+//! Lists of numbers as delimited text. Campaign and do-not-call uploads share the reader.
+
+mod cells;
+pub mod do_not_call;
+mod records;
+
+pub(crate) use cells::number_column;
+pub use cells::unmarked;
+pub use records::Records;
 
 /// The longest field that is read, bytes.
 pub const MAX_FIELD_BYTES: usize = 4 * 1_024;
@@ -34,7 +41,7 @@ pub struct CsvError {
 /// What is wrong with a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum CsvProblem {
-    /// The file would end inside of a quoted field.
+    /// A quoted field does not end, or takes in the rows after it.
     #[error("a quote is not closed")]
     OpenQuote,
     /// There is text behind a quoted field.
@@ -48,127 +55,6 @@ pub enum CsvProblem {
     ManyFields,
 }
 
-/// The records of a text, one after the other. After a record that cannot be read it goes on with the
-/// next line.
-#[derive(Debug, Clone)]
-pub struct Records<'a> {
-    rest: &'a str,
-    line: u32,
-}
-
-impl<'a> Records<'a> {
-    /// Of this text.
-    pub fn of(text: &'a str) -> Self {
-        Self { rest: text.strip_prefix('\u{feff}').unwrap_or(text), line: 1 }
-    }
-
-    /// Takes the line's end off, if it is next.
-    fn take_end(&mut self) -> bool {
-        let after = self.rest.strip_prefix("\r\n").or_else(|| self.rest.strip_prefix('\n'));
-        if let Some(after) = after {
-            self.rest = after;
-            self.line += 1;
-        }
-        after.is_some()
-    }
-
-    fn skip_line(&mut self) {
-        match self.rest.find('\n') {
-            Some(end) => {
-                self.rest = &self.rest[end + 1..];
-                self.line += 1;
-            }
-            None => self.rest = "",
-        }
-    }
-
-    fn field(&mut self) -> Result<String, CsvProblem> {
-        let field = match self.rest.strip_prefix('"') {
-            Some(quoted) => self.quoted(quoted)?,
-            None => {
-                let end = self.rest.find([',', '\n']).unwrap_or(self.rest.len());
-                let (field, rest) = self.rest.split_at(end);
-                self.rest = rest;
-                match field.strip_suffix('\r') {
-                    // The CR belongs to the line's end, which is looked for next.
-                    Some(text) if rest.starts_with('\n') => text.to_owned(),
-                    _ => field.to_owned(),
-                }
-            }
-        };
-        if field.len() > MAX_FIELD_BYTES {
-            return Err(CsvProblem::LongField);
-        }
-        Ok(field)
-    }
-
-    /// A quoted field, from behind its opening quote on.
-    fn quoted(&mut self, text: &'a str) -> Result<String, CsvProblem> {
-        let mut field = String::new();
-        let mut rest = text;
-        loop {
-            let Some(end) = rest.find('"') else {
-                self.rest = "";
-                return Err(CsvProblem::OpenQuote);
-            };
-            field.push_str(&rest[..end]);
-            rest = &rest[end + 1..];
-            match rest.strip_prefix('"') {
-                Some(after) => {
-                    field.push('"');
-                    rest = after;
-                }
-                None => break,
-            }
-        }
-        let lines = field.matches('\n').count();
-        self.line = self.line.saturating_add(u32::try_from(lines).unwrap_or(u32::MAX));
-        self.rest = rest;
-        let ends = rest.is_empty() || rest.starts_with([',', '\n']) || rest.starts_with("\r\n");
-        if ends { Ok(field) } else { Err(CsvProblem::TextBehindQuote) }
-    }
-
-    fn record(&mut self) -> Result<Vec<String>, CsvProblem> {
-        let mut fields = Vec::new();
-        loop {
-            if fields.len() == MAX_FIELDS {
-                return Err(CsvProblem::ManyFields);
-            }
-            fields.push(self.field()?);
-            match self.rest.strip_prefix(',') {
-                Some(rest) => self.rest = rest,
-                None => break,
-            }
-        }
-        self.take_end();
-        Ok(fields)
-    }
-}
-
-impl Iterator for Records<'_> {
-    type Item = Result<Record, CsvError>;
-
-    fn next(&mut self) -> Option<Self::Item> {
-        while self.take_end() {}
-        if self.rest.is_empty() {
-            return None;
-        }
-        let (line, from_here) = (self.line, self.rest);
-        Some(match self.record() {
-            Ok(fields) => Ok(Record { line, fields }),
-            Err(problem) => {
-                // A quote that nothing closes costs its own line, and not all that follow.
-                if problem == CsvProblem::OpenQuote {
-                    (self.line, self.rest) = (line, from_here);
-                }
-                self.skip_line();
-                let text = from_here[..from_here.len() - self.rest.len()].trim_end();
-                Err(CsvError { line, problem, text: text.chars().take(SHOWN_CHARS).collect() })
-            }
-        })
-    }
-}
-
 /// Appends a record with its line's end. A field that a spreadsheet would take for a formula is given
 /// an apostrophe in front (OWASP, CSV injection), but for what only is a number with its sign.
 pub fn push_record<'a>(to: &mut String, fields: impl IntoIterator<Item = &'a str>) {
@@ -179,12 +65,6 @@ pub fn push_record<'a>(to: &mut String, fields: impl IntoIterator<Item = &'a str
         push_field(to, field);
     }
     to.push_str("\r\n");
-}
-
-/// A field without the apostrophe that [`push_record`] gave it: a file of ours that comes back says what
-/// it said.
-pub fn unmarked(field: &str) -> &str {
-    field.strip_prefix('\'').filter(|text| text.starts_with(FORMULA)).unwrap_or(field)
 }
 
 fn push_field(to: &mut String, field: &str) {
@@ -213,16 +93,19 @@ mod tests {
     fn records_are_read_as_spreadsheets_write_them() {
         // (text, records: line and fields)
         type Case = (&'static str, &'static [(u32, &'static [&'static str])]);
-        let cases: [Case; 9] = [
+        let cases: [Case; 12] = [
             ("", &[]),
             ("\r\n\n", &[]),
             ("a,b\r\n1,2\r\n", &[(1, &["a", "b"]), (2, &["1", "2"])]),
             ("a,b\n1,2", &[(1, &["a", "b"]), (2, &["1", "2"])]),
             ("\u{feff}号码,金额\n\n1,\n", &[(1, &["号码", "金额"]), (3, &["1", ""])]),
             ("\"a,\"\"b\"\"\",\"x\ny\"\nz", &[(1, &["a,\"b\"", "x\ny"]), (3, &["z"])]),
+            ("姓名\t手机\na,b\t1", &[(1, &["姓名", "手机"]), (2, &["a,b", "1"])]),
+            ("13800100001;1,5", &[(1, &["13800100001", "1,5"])]),
+            ("sep=;\na;b", &[(2, &["a", "b"])]),
             (",", &[(1, &["", ""])]),
             (" a , b ", &[(1, &[" a ", " b "])]),
-            ("a\rb\n", &[(1, &["a\rb"])]),
+            ("a\rb\n", &[(1, &["a"]), (2, &["b"])]),
         ];
         for (text, expected) in cases {
             let found: Vec<Record> = Records::of(text).map(Result::unwrap).collect();
@@ -244,7 +127,6 @@ mod tests {
         let (x, commas) = ("x".repeat(SHOWN_CHARS), ",".repeat(MAX_FIELDS));
         let cases = [
             ("a\n\"x\"y,1\r\nb", CsvProblem::TextBehindQuote, "\"x\"y,1"),
-            ("a\n\"x\n\"y,1\nb", CsvProblem::TextBehindQuote, "\"x\n\"y,1"),
             (long.as_str(), CsvProblem::LongField, x.as_str()),
             (many.as_str(), CsvProblem::ManyFields, commas.as_str()),
             ("a\n1,\"x\nb", CsvProblem::OpenQuote, "1,\"x"),
@@ -255,6 +137,21 @@ mod tests {
             assert_eq!(found[1], Err(error), "{problem:?}");
             assert_eq!(found.len(), 3, "{problem:?}");
             assert_eq!(found[2].as_ref().unwrap().fields, ["b"], "{problem:?}");
+        }
+    }
+
+    #[test]
+    fn a_stray_quote_costs_only_its_own_line() {
+        let cases: [(&str, &[Result<u32, u32>]); 4] = [
+            ("a\n\"x\n\"y,1\nb", &[Ok(1), Err(2), Err(3), Ok(4)]),
+            ("1,\"a\r\n2,b\r\n3,\"c\"\r\n4,d", &[Err(1), Ok(2), Ok(3), Ok(4)]),
+            ("13800100001,\"\n13800100002,\"\n13800100003,a", &[Err(1), Err(2), Ok(3)]),
+            ("13800100001,\"two\nlines\"\n13800100003,a", &[Ok(1), Ok(3)]),
+        ];
+        for (file, expected) in cases {
+            let lines =
+                Records::of(file).map(|row| row.map(|row| row.line).map_err(|row| row.line));
+            assert_eq!(lines.collect::<Vec<_>>(), expected, "{file:?}");
         }
     }
 

@@ -1,0 +1,264 @@
+//! Finds the numbers in a do-not-call file. A missed number would be called, so everything that
+//! looks like one is either returned or reported.
+
+use super::{Records, number_column, unmarked};
+use crate::numbers::{NumberError, fold, is_invisible};
+use crate::{Number, NumberClass};
+
+/// A header that contains one of these is that of a number column.
+const HEADER_WORDS: [&str; 5] = ["手机", "电话", "座机", "phone", "mobile"];
+const NOTE_HEADERS: [&str; 7] = ["note", "notes", "remark", "reason", "备注", "原因", "说明"];
+/// The most space-separated groups of one number: `+86 138 0010 0001`.
+const MAX_GROUPS: usize = 4;
+/// How much of a cell a problem quotes.
+const QUOTED_CHARS: usize = 40;
+
+/// A row that is not empty. It has numbers, a problem, or both.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Row {
+    /// Where it begins, from 1.
+    pub line: u32,
+    /// The numbers to list.
+    pub numbers: Vec<Number>,
+    /// The note for each of them.
+    pub note: String,
+    /// Why the row, or a part of it, is not listed.
+    pub problem: Option<String>,
+}
+
+/// The rows of a file.
+pub fn rows(text: &str) -> impl Iterator<Item = Row> {
+    let (mut header, mut has_numbers) = (None, false);
+    Records::of(text).lenient().filter_map(move |record| {
+        let record = match record {
+            Ok(record) => record,
+            Err(error) => {
+                let problem = Some("too many fields: put each number on its own line".to_owned());
+                return Some(Row { line: error.line, problem, ..Row::default() });
+            }
+        };
+        let cells: Vec<&str> = record.fields.iter().map(|cell| unmarked(cell.trim())).collect();
+        let first = cells.iter().position(|cell| !cell.is_empty())?;
+        let mut row = read_row(&cells, first, header.as_ref());
+        has_numbers |= !row.numbers.is_empty();
+        if !has_numbers && let Some(found) = Header::of(&cells) {
+            header = Some(found);
+            row.problem = Some("header row".to_owned());
+        }
+        Some(Row { line: record.line, ..row })
+    })
+}
+
+struct Header {
+    /// By column: whether it holds numbers.
+    is_numbers: Vec<bool>,
+    note: Option<usize>,
+}
+
+impl Header {
+    fn of(cells: &[&str]) -> Option<Self> {
+        if cells.iter().any(|cell| cell.chars().filter(|c| c.is_numeric()).count() > 4) {
+            return None;
+        }
+        let names: Vec<String> = cells.iter().map(|cell| cell.to_lowercase()).collect();
+        // A lone cell that mentions phones is more likely a title.
+        let is_title = names.iter().filter(|name| !name.is_empty()).count() == 1;
+        let is_numbers = |name: &String| {
+            number_column(&[name]).is_some()
+                || (!is_title && HEADER_WORDS.iter().any(|word| name.contains(word)))
+        };
+        let is_numbers: Vec<bool> = names.iter().map(is_numbers).collect();
+        let note = names.iter().position(|name| NOTE_HEADERS.contains(&name.as_str()));
+        is_numbers.contains(&true).then_some(Self { is_numbers, note })
+    }
+}
+
+fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
+    let scans: Vec<Scan> = cells.iter().map(|cell| Scan::of(cell)).collect();
+    let has_bare_number = scans.iter().any(Scan::is_bare);
+    // Without a header, a service number beside a phone number is more likely a customer ID.
+    let has_phone = scans.iter().any(|scan| !scan.numbers.is_empty() || scan.is_damaged);
+    let (mut row, mut invalid, mut label) = (Row::default(), None, None);
+    for (column, (cell, scan)) in cells.iter().zip(scans).enumerate() {
+        let is_numbers = match header.and_then(|header| header.is_numbers.get(column)) {
+            Some(is_numbers) => *is_numbers,
+            None if has_bare_number => scan.is_bare(),
+            None if has_phone => !scan.numbers.is_empty(),
+            None => column == first,
+        };
+        let about = |problem: &str| {
+            format!("{:?}: {problem}", cell.chars().take(QUOTED_CHARS).collect::<String>())
+        };
+        match Number::parse_dialable(cell) {
+            Ok(number) if is_numbers => row.numbers.push(number),
+            Err(NumberError::Empty) => {}
+            _ if is_numbers && !scan.numbers.is_empty() => {
+                if scan.is_damaged {
+                    row.problem.get_or_insert(about("one of these numbers is invalid"));
+                }
+                row.numbers.extend(scan.numbers);
+                label = label.or(Some(scan.text));
+            }
+            Err(error) if is_numbers || scan.is_damaged => {
+                let cause = match is_scientific(cell) {
+                    true => about("scientific notation has lost digits: format the column as text"),
+                    false => about(&error.to_string()),
+                };
+                // A placeholder such as 无 in a second number column is no problem.
+                let slot =
+                    if cell.contains(char::is_numeric) { &mut row.problem } else { &mut invalid };
+                slot.get_or_insert(cause);
+            }
+            _ => {
+                if !scan.numbers.is_empty() || scan.is_damaged {
+                    let problem = "this number is outside the number columns and was not listed";
+                    row.problem.get_or_insert(about(problem));
+                }
+                if !row.numbers.is_empty() && row.note.is_empty() {
+                    (*cell).clone_into(&mut row.note);
+                }
+            }
+        }
+    }
+    if let Some(note) = header.and_then(|header| cells.get(header.note?)) {
+        (*note).clone_into(&mut row.note);
+    } else if row.note.is_empty() {
+        row.note = label.unwrap_or_default();
+    }
+    if row.numbers.is_empty() {
+        row.problem = row.problem.or(invalid).or_else(|| Some(NumberError::Empty.to_string()));
+    }
+    row
+}
+
+fn is_scientific(cell: &str) -> bool {
+    cell.contains(['E', 'e']) && cell.contains('.') && cell.parse::<f64>().is_ok()
+}
+
+/// The phone numbers in a cell's text.
+#[derive(Default)]
+struct Scan {
+    numbers: Vec<Number>,
+    /// Whether it also holds something that looks like a phone number but is invalid.
+    is_damaged: bool,
+    /// The words around the numbers.
+    text: String,
+}
+
+impl Scan {
+    fn of(cell: &str) -> Self {
+        let mut scan = Self { is_damaged: is_scientific(cell), ..Self::default() };
+        let cell: String = cell.chars().filter(|c| !is_invisible(*c)).map(fold).collect();
+        let cell = cell.replace('+', " +");
+        // 转 stays with its number: listing a switchboard for one extension would be a guess.
+        let is_part = |c: char| c.is_ascii_digit() || " +-()转".contains(c);
+        for run in cell.split(|c| !is_part(c)) {
+            let groups: Vec<&str> = run.split(' ').filter(|group| !group.is_empty()).collect();
+            let (mut rest, mut unread) = (&groups[..], String::new());
+            while let Some(group) = rest.first() {
+                let mut lengths = (1..=rest.len().min(MAX_GROUPS)).rev();
+                match lengths.find_map(|length| Some((length, phone(&rest[..length].concat())?))) {
+                    Some((length, number)) => {
+                        scan.numbers.push(number);
+                        rest = &rest[length..];
+                    }
+                    None => {
+                        scan.is_damaged |= resembles_phone(group);
+                        unread += group;
+                        rest = &rest[1..];
+                    }
+                }
+            }
+            scan.is_damaged |= resembles_phone(&unread);
+        }
+        cell.trim_matches(|c: char| !c.is_alphabetic()).clone_into(&mut scan.text);
+        scan
+    }
+
+    /// Whether the cell holds numbers and no words.
+    fn is_bare(&self) -> bool {
+        !self.numbers.is_empty() && self.text.is_empty()
+    }
+}
+
+/// A number that cannot be mistaken for a short ID.
+fn phone(text: &str) -> Option<Number> {
+    let trimmed = || Number::parse_dialable(text.trim_matches(['(', ')', '-', '转']));
+    let number = Number::parse_dialable(text).or_else(|_| trimmed()).ok()?;
+    (!matches!(number.class(), NumberClass::Short | NumberClass::Emergency)).then_some(number)
+}
+
+fn resembles_phone(text: &str) -> bool {
+    let digits: String = text.chars().filter(char::is_ascii_digit).collect();
+    let national = digits.strip_prefix("86").unwrap_or(&digits);
+    // 17 and 18 digits are an identity card number.
+    national.starts_with(['0', '1']) && matches!(national.len(), 10..=16 | 19..)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    #[test]
+    fn a_row_gives_its_numbers_and_reports_the_rest() {
+        // The file's last row: numbers, note, part of the problem.
+        let cases = [
+            ("10001,13800100001,投诉", "13800100001", "投诉", None),
+            ("95588,bank", "95588", "bank", None),
+            ("13800100001，投诉", "13800100001", "投诉", None),
+            ("客户甲 138 0010 0001", "13800100001", "客户甲", None),
+            (
+                "13800100001 13800100002、010-80001001",
+                "13800100001 13800100002 01080001001",
+                "",
+                None,
+            ),
+            ("=\"13800100001\",'13800100002", "13800100001 13800100002", "", None),
+            ("退订手机名单,\n,\n备注,手机,备用手机\na,13800100001,无", "13800100001", "a", None),
+            ("13800100001,2026-01-05 09:30", "13800100001", "2026-01-05 09:30", None),
+            ("13800100001,家人13800100002", "13800100001", "家人13800100002", Some("13800100002")),
+            ("经办人,手机号\n13800100002,13800100001", "13800100001", "", Some("13800100002")),
+            ("13800100001,1380010000", "13800100001", "", Some("1380010000")),
+            ("10001,1.38E+10", "", "", Some("scientific notation")),
+            ("010-80001001转12", "", "", Some("extensions")),
+        ];
+        for (file, numbers, note, problem) in cases {
+            let row = rows(file).last().expect("a row");
+            let found: Vec<&str> = row.numbers.iter().map(Number::national).collect();
+            assert_eq!((found.join(" ").as_str(), row.note.as_str()), (numbers, note), "{file}");
+            assert_eq!(row.problem.is_some(), problem.is_some(), "{file}: {row:?}");
+            assert!(
+                row.problem.unwrap_or_default().contains(problem.unwrap_or_default()),
+                "{file}"
+            );
+        }
+    }
+
+    proptest! {
+        #![proptest_config(ProptestConfig {
+            rng_seed: prop::test_runner::RngSeed::Fixed(1),
+            ..ProptestConfig::with_cases(2_000)
+        })]
+
+        #[test]
+        fn every_number_is_listed_or_its_row_is_reported(
+            header in prop::sample::select(&["", "手机号,备注\n", "姓名\t电话\n"][..]),
+            gaps in prop::collection::vec("[,,\t;，\" \r\n\na号]{1,3}", 1..8),
+        ) {
+            let (mut file, mut written) = (header.to_owned(), Vec::new());
+            for (index, gap) in gaps.iter().enumerate() {
+                let number = format!("1380010000{index}");
+                let line = file.replace("\r\n", "\n").matches(['\r', '\n']).count() + 1;
+                file += &format!("{number}{gap}");
+                written.push((number, line));
+            }
+            let rows: Vec<Row> = rows(&file).collect();
+            for (number, line) in written {
+                let row = rows.iter().rfind(|row| row.line as usize <= line).expect("a row");
+                let is_listed = row.numbers.iter().any(|found| found.national() == number);
+                prop_assert!(is_listed || row.problem.is_some(), "{number} in {file:?}");
+            }
+        }
+    }
+}
