@@ -2,6 +2,8 @@
 
 use serde_json::Value;
 
+use crate::rows::{is_row, row_name};
+
 /// Puts a value in its place, or with `None` takes the place out: a key disappears, an item becomes
 /// null, so that the items behind it keep their places until [`tidy`]. What it stands in must be there.
 pub fn put(document: &mut Value, at: &str, value: Option<Value>) {
@@ -23,6 +25,12 @@ pub fn put(document: &mut Value, at: &str, value: Option<Value>) {
         },
         _ => {}
     }
+}
+
+/// Sets a field to what was typed. Clearing the value of a map row keeps the row.
+pub fn enter(document: &mut Value, at: &str, value: Option<Value>) {
+    let keeps_row = at.rsplit('/').next().is_some_and(is_row);
+    put(document, at, value.or(keeps_row.then_some(Value::Null)));
 }
 
 /// Takes an item out of a list, or a key out of a map.
@@ -49,14 +57,18 @@ pub fn rename(document: &mut Value, map: &str, from: &str, to: &str) {
     }
 }
 
-/// Takes out of all lists what holds nothing.
+/// Removes empty list items, and turns rows back into maps.
 pub fn tidy(document: &mut Value) {
     match document {
         Value::Array(items) => {
             items.retain(|item| !item.is_null() && item != "");
             items.iter_mut().for_each(tidy);
         }
-        Value::Object(fields) => fields.values_mut().for_each(tidy),
+        Value::Object(fields) => {
+            fields.values_mut().for_each(tidy);
+            let named = |(key, value): (String, Value)| (row_name(&key).to_owned(), value);
+            *fields = std::mem::take(fields).into_iter().map(named).collect();
+        }
         _ => {}
     }
 }
@@ -69,7 +81,7 @@ pub fn field_at(at: &str) -> String {
             field += &format!("[{part}]");
         } else {
             field += if field.is_empty() { "" } else { "." };
-            field += part;
+            field += row_name(part);
         }
     }
     field

@@ -1,4 +1,7 @@
 //! One field that holds one thing.
+//!
+//! A redraw reuses elements for other rows, so values are bound as properties: a control that the
+//! user has edited ignores its `value`, `checked` and `selected` attributes.
 
 use leptos::prelude::*;
 use serde_json::{Value, json};
@@ -18,11 +21,12 @@ pub(super) fn control(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
     let is_several = matches!(how, How::Days) || kind == "array";
     let inside = match how {
         How::Days => ticks(sheet, &at, &value, words::days()),
-        How::Of(collection) => reference(sheet, &at, &value, collection, required),
+        How::Of(collection) => reference(sheet, &at, collection, required),
         How::Steps => {
             let steps = sheet.read("/steps").unwrap_or_default();
-            let steps = steps.as_object().into_iter().flat_map(|steps| steps.keys().cloned());
-            let steps = steps.map(|step| (step.clone(), step)).collect();
+            let steps = steps.as_object().into_iter().flat_map(|steps| steps.keys());
+            let steps = steps.map(|key| pure::row_name(key)).filter(|step| !step.is_empty());
+            let steps = steps.map(|step| (step.to_owned(), step.to_owned())).collect();
             choice(sheet, &at, &value, steps, required)
         }
         How::Among(values) => choice(sheet, &at, &value, named(values), required),
@@ -112,7 +116,7 @@ fn line(
     };
     let name = pure::field_at(at);
     if matches!(how, How::Long) {
-        return view! { <textarea name=name rows="4" spellcheck="false" required=required on:input=move |event| read(event_target_value(&event))>{shown}</textarea> }.into_any();
+        return view! { <textarea name=name prop:value=shown rows="4" spellcheck="false" required=required on:input=move |event| read(event_target_value(&event))></textarea> }.into_any();
     }
     let example = match how {
         How::Like(example) => example,
@@ -123,7 +127,7 @@ fn line(
     let pattern = matches!(how, How::Time).then_some("([01][0-9]|2[0-4]):[0-5][0-9]");
     let fill = if is_secret { "new-password" } else { "off" };
     view! {
-        <input type=kind name=name value=shown required=required placeholder=example pattern=pattern
+        <input type=kind name=name prop:value=shown required=required placeholder=example pattern=pattern
             min=schema["minimum"].as_u64() max=schema["maximum"].as_u64() autocomplete=fill spellcheck="false"
             on:input=move |event| read(event_target_value(&event))/>
     }
@@ -167,11 +171,11 @@ fn select(
     let none = if required { t("请选择", "Choose") } else { "—" };
     let options = options.into_iter().map(|(value, word)| {
         let is_it = value == now;
-        view! { <option value=value selected=is_it>{word}</option> }.into_any()
+        view! { <option value=value prop:selected=is_it>{word}</option> }.into_any()
     });
     view! {
         <select name=name required=required on:change=move |event| choose(event_target_value(&event))>
-            <option value="" selected=now.is_empty()>{none}</option>{options.collect_view()}
+            <option value="" prop:selected=now.is_empty()>{none}</option>{options.collect_view()}
         </select>
     }
     .into_any()
@@ -181,14 +185,13 @@ fn select(
 fn reference(
     sheet: Sheet,
     at: &str,
-    value: &Value,
     collection: &'static str,
     required: bool,
 ) -> AnyView {
-    let (at, value, others) = (at.to_owned(), value.clone(), sheet.others(collection));
+    let (at, others) = (at.to_owned(), sheet.others(collection));
     (move || {
         // What was chosen while the list was on its way stays chosen.
-        let value = sheet.read(&at).unwrap_or_else(|| value.clone());
+        let value = sheet.read(&at).unwrap_or_default();
         if others.failure().is_some() {
             return line(sheet, &json!({ "type": "string" }), &at, &value, How::Usual, required);
         }
@@ -213,10 +216,11 @@ fn listed(others: Option<super::Others>) -> Vec<(String, String)> {
     named.collect()
 }
 
-/// The name of something in a map.
+/// The name of a map row. `taken` holds the names of the other rows.
 pub(super) fn key(
     sheet: Sheet,
     key: String,
+    taken: Vec<String>,
     how: How,
     label: &'static str,
     rename: impl Fn(String) + Clone + Send + Sync + 'static,
@@ -225,11 +229,16 @@ pub(super) fn key(
         let others = sheet.others(collection);
         let inside = move || {
             let rename = rename.clone();
-            select(String::new(), &json!(key), listed(others.get()), true, rename)
+            let mut free = listed(others.get());
+            free.retain(|(name, _)| !taken.contains(name));
+            select(String::new(), &json!(key), free, true, rename)
         };
         return view! { <label><span class="unseen">{label}</span>{inside}</label> }.into_any();
     }
-    view! { <label><span class="unseen">{label}</span><input type="text" required value=key placeholder=label autocomplete="off" spellcheck="false" on:change=move |event| rename(event_target_value(&event))/></label> }
+    let error = (!key.is_empty() && taken.contains(&key)).then(|| t("名称重复", "Duplicate name"));
+    let message = error.map(|error| view! { <small class="wrong" role="alert">{error}</small> });
+    // A pattern that nothing matches keeps the form from being submitted.
+    view! { <label><span class="unseen">{label}</span><input type="text" required prop:value=key pattern=error.map(|_| "(?!)") title=error placeholder=label autocomplete="off" spellcheck="false" on:change=move |event| rename(event_target_value(&event))/></label>{message} }
         .into_any()
 }
 
@@ -253,7 +262,7 @@ fn ticks(sheet: Sheet, at: &str, value: &Value, options: Vec<(String, String)>) 
             });
             sheet.put(&at, (!now.is_empty()).then(|| json!(now)));
         };
-        view! { <label><input type="checkbox" checked=is_there on:change=tick/>{word}</label> }
+        view! { <label><input type="checkbox" prop:checked=is_there on:change=tick/>{word}</label> }
             .into_any()
     });
     view! { <span class="ticks">{boxes.collect_view()}</span> }.into_any()

@@ -159,7 +159,7 @@ fn list(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
     let (at, blank) = (place.at.clone(), blank(found));
     let add = move |_| {
         sheet.reshape(|document| {
-            if document.pointer(&at).is_none() {
+            if document.pointer(&at).is_none_or(Value::is_null) {
                 pure::put(document, &at, Some(json!([])));
             }
             pure::put(document, &format!("{at}/-"), Some(blank.clone()));
@@ -182,15 +182,23 @@ fn map(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
     let value = sheet.read(&place.at).unwrap_or_default();
     let first = if place.at == "/steps" { sheet.read("/start") } else { None };
     let first = first.as_ref().and_then(Value::as_str).unwrap_or_default();
-    let keys = value.as_object().map(|map| pure::in_order(map, first)).unwrap_or_default();
+    let rows = value.as_object().map(|map| pure::rows(map, first)).unwrap_or_default();
+    let keys: Vec<String> = rows.keys().cloned().collect();
     let is_empty = keys.is_empty();
-    let rows = keys.into_iter().map(|key| {
+    if !is_empty {
+        sheet.put(&place.at, Some(Value::Object(rows)));
+    }
+    let rows = keys.iter().map(|key| {
         let at = format!("{}/{}", place.at, key.replace('~', "~0").replace('/', "~1"));
         let (map, from) = (place.at.clone(), key.clone());
-        let rename = move |to: String| {
+        let rename = move |name: String| {
+            let to = pure::renamed_row(&from, name.trim());
             sheet.reshape(|document| pure::rename(document, &map, &from, &to));
         };
-        let named = super::control::key(sheet, key.clone(), key_how, t("名称", "Name"), rename);
+        let others = keys.iter().filter(|other| *other != key);
+        let taken = others.map(|other| pure::row_name(other).to_owned()).collect();
+        let key = pure::row_name(key);
+        let named = super::control::key(sheet, key.to_owned(), taken, key_how, t("名称", "Name"), rename);
         let inside = if is_part {
             view! { <div class="fields">{fields(sheet, name, found, &at)}</div> }.into_any()
         } else {
@@ -207,10 +215,10 @@ fn map(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
     let (at, blank) = (place.at.clone(), blank(found));
     let add = move |_| {
         sheet.reshape(|document| {
-            if document.pointer(&at).is_none() {
+            if document.pointer(&at).is_none_or(Value::is_null) {
                 pure::put(document, &at, Some(json!({})));
             }
-            pure::put(document, &format!("{at}/"), Some(blank.clone()));
+            if let Some(Value::Object(rows)) = document.pointer_mut(&at) { pure::push_row(rows, "", blank.clone()); }
         });
     };
     if is_empty {
@@ -228,7 +236,7 @@ fn one_of(sheet: Sheet, name: &str, properties: &Map<String, Value>, at: &str) -
         properties.keys().find(|field| there.get(*field).is_some()).cloned().unwrap_or_default();
     let words = words::of(name);
     let options = words.iter().filter(|word| properties.contains_key(word.field)).map(|word| {
-        view! { <option value=word.field selected=word.field == chosen>{t(word.zh, word.en)}</option> }.into_any()
+        view! { <option value=word.field prop:selected=word.field == chosen>{t(word.zh, word.en)}</option> }.into_any()
     });
     let description = sheet.description.get_value();
     let blanks: Vec<(String, Value)> = properties
@@ -243,7 +251,7 @@ fn one_of(sheet: Sheet, name: &str, properties: &Map<String, Value>, at: &str) -
         sheet.reshape(|document| pure::put(document, &here, Some(part)));
     };
     let select = view! {
-        <select required aria-label=t("种类", "Kind") on:change=choose><option value="">{t("请选择", "Choose")}</option>{options.collect_view()}</select>
+        <select required aria-label=t("种类", "Kind") on:change=choose><option value="" prop:selected=chosen.is_empty()>{t("请选择", "Choose")}</option>{options.collect_view()}</select>
     };
     let inside = properties.get(&chosen).map(|schema| {
         let word = words.iter().find(|word| word.field == chosen);

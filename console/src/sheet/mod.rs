@@ -126,7 +126,7 @@ impl Sheet {
     }
 
     fn put(self, at: &str, value: Option<Value>) {
-        self.document.update(|document| pure::put(document, at, value));
+        self.document.update(|document| pure::enter(document, at, value));
     }
 
     /// Changes what the form looks like.

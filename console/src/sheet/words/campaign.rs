@@ -28,7 +28,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 w("zones", "按号段指定时区", "Zones by prefix").rare(),
                 w("cron", "定期重复", "Repeat by cron").hint("分 时 日 月 周，例如 0 9 * * 1 是每周一九点。", "Minute, hour, day, month, weekday: 0 9 * * 1 is nine o'clock each Monday.").rare(),
                 w("userdata", "用户数据", "User data").hint("随结果回调返回。", "Comes back in result callbacks.").rare(),
-                w("cdrUrl", "结果回调地址", "Result callbacks go to").how(How::Like("https://")).rare(),
+                w("cdrUrl", "结果回调地址", "Result callback URL").hint("留空则使用应用当前的回调地址。", "Leave empty to use the application's current URL.").how(How::Like("https://")).rare(),
                 w("finishedUrl", "任务结束回调地址", "Tell here when it is over").how(How::Like("https://")).rare(),
             ]
             }

@@ -1,0 +1,61 @@
+//! Maps as rows of a form. While a map is edited, each key starts with its row's position, so that
+//! rows keep their order and may have empty or equal names.
+
+use serde_json::{Map, Value};
+
+/// Separates position and name. No stored text contains it.
+const SEPARATOR: char = '\0';
+
+/// The name in a key.
+pub fn row_name(key: &str) -> &str {
+    key.split_once(SEPARATOR).map_or(key, |(_, name)| name)
+}
+
+pub(crate) fn is_row(key: &str) -> bool {
+    key.contains(SEPARATOR)
+}
+
+/// The key of the same row under another name.
+pub fn renamed_row(key: &str, name: &str) -> String {
+    format!("{}{name}", &key[..key.len() - row_name(key).len()])
+}
+
+/// Adds a row below the others.
+pub fn push_row(rows: &mut Map<String, Value>, name: &str, value: Value) {
+    let last = rows.keys().filter_map(|key| key.split_once(SEPARATOR)?.0.parse::<u32>().ok()).max();
+    rows.insert(format!("{:06}{SEPARATOR}{name}", last.unwrap_or(0) + 1), value);
+}
+
+/// A map as rows, starting with `first`. [`crate::tidy`] turns it back.
+pub fn rows(map: &Map<String, Value>, first: &str) -> Map<String, Value> {
+    if map.keys().all(|key| is_row(key)) {
+        return map.clone();
+    }
+    let mut rows = Map::new();
+    for name in crate::in_order(map, first) {
+        push_row(&mut rows, &name, map[&name].clone());
+    }
+    rows
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn rows_keep_their_position_and_are_saved_by_name() {
+        let mut edited = rows(json!({ "m": 1 }).as_object().expect("a map"), "");
+        push_row(&mut edited, "", json!(2));
+        push_row(&mut edited, "", json!(3));
+        let keys: Vec<String> = edited.keys().cloned().collect();
+        let mut document = Value::Object(edited);
+        for (key, name) in keys.iter().zip(["z", "b", "a"]) {
+            crate::rename(&mut document, "", key, &renamed_row(key, name));
+        }
+        let edited = rows(document.as_object().expect("a map"), "a");
+        assert_eq!(edited.keys().map(|key| row_name(key)).collect::<Vec<_>>(), ["z", "b", "a"]);
+        crate::tidy(&mut document);
+        assert_eq!(document, json!({ "z": 1, "b": 2, "a": 3 }));
+    }
+}
