@@ -930,6 +930,7 @@ pub struct CallbackDelivery {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallbackHealth {
+    /// Up to 20 URLs, from the newest 10,000 failing callbacks.
     pub failing: Vec<FailingReceiver>,
     /// On their way; counted up to 100,000.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -2252,7 +2253,7 @@ pub struct FailedConversation {
     pub to: String,
 }
 
-/// A receiver of callbacks (scheme, host and port) that fails, or an address that was disabled.
+/// A URL with callbacks that are being retried, were given up or are held back.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FailingReceiver {
@@ -2260,7 +2261,7 @@ pub struct FailingReceiver {
     pub disabled: bool,
     #[serde(rename = "lastError", skip_serializing_if = "Option::is_none")]
     pub last_error: Option<String>,
-    /// When the first of the failures was.
+    /// When the oldest of these callbacks was created.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since: Option<String>,
     pub url: String,
@@ -2969,7 +2970,8 @@ pub struct NewCampaign {
     /// How often one callee is called, by all campaigns of the account together.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caps: Option<CampaignCaps>,
-    /// Where result callbacks go, instead of the application's URL.
+    /// URL for result callbacks. By default, the application's current `notice_url`. In an update, omit
+    /// it to keep it, or send an empty string to return to the default.
     #[serde(rename = "cdrUrl", skip_serializing_if = "Option::is_none")]
     pub cdr_url: Option<String>,
     /// What is said, as of a notice; `{name}` in a `content` stands for the column `name` of the
@@ -3612,10 +3614,13 @@ pub struct ResendRequest {
     /// Only those of this conversation.
     #[serde(rename = "conversationId", skip_serializing_if = "Option::is_none")]
     pub conversation_id: Option<String>,
+    /// If true, only failing callbacks. With the state `pending`, those that are being retried.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failing: Option<bool>,
     /// Caused at this time or later (RFC 3339).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since: Option<String>,
-    /// Only those in this state. Absent: those that were given up or held back.
+    /// Only those in this state. By default, all failing callbacks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<DeliveryState>,
     /// Caused before this time (RFC 3339).
@@ -4520,11 +4525,13 @@ pub struct TrunkWritten {
 pub struct UploadedDoNotCall {
     /// Numbers that are on the list now and were not before.
     pub added: u64,
+    /// Numbers that the file repeats.
+    pub duplicates: u64,
     /// Numbers that were there.
     pub known: u64,
-    /// The first hundred of them.
+    /// The first 10,000 of them.
     pub reasons: Vec<RejectedLine>,
-    /// Lines that are no numbers; a head is one.
+    /// Rows that were not listed, or only in part. A header row counts.
     pub rejected: u64,
 }
 

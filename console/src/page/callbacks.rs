@@ -18,7 +18,10 @@ use crate::{session, time};
 pub fn page() -> AnyView {
     let found = load(|| {
         let request = list_callback_deliveries().with("limit", "50").with("cursor", &cursor());
-        request.with_asked(&["state", "conversationId"]).with_instants(&["since", "until"])
+        let choice = asked("state");
+        let (state, failing) = state_filter(&choice);
+        let request = request.with("state", state).with("failing", if failing { "true" } else { "" });
+        request.with_asked(&["conversationId"]).with_instants(&["since", "until"])
     });
     let open = RwSignal::new(false);
     let again = session::may("deliveries:resend").then(|| {
@@ -28,7 +31,7 @@ pub fn page() -> AnyView {
         }
     });
     let fields = vec![
-        choice("state", t("状态", "State"), &states(t("全部", "All"))),
+        choice("state", t("状态", "State"), &states()),
         moment("since", t("从", "From")),
         moment("until", t("到", "Until")),
         text("conversationId", t("通话 ID", "Conversation")),
@@ -57,22 +60,18 @@ pub fn page() -> AnyView {
 
 /// Those that did not get there stand first, whatever the list shows.
 fn failing() -> AnyView {
-    let lost = ["failed", "disabled"].map(|state| {
-        load(move || list_callback_deliveries().with("state", state).with("limit", "5"))
-    });
+    let lost = load(|| list_callback_deliveries().with("failing", "true").with("limit", "10"));
     (move || {
         if !asked("state").is_empty() || !cursor().is_empty() {
             return nothing();
         }
-        let lost = lost.iter().filter_map(|page| page.get()).flat_map(|page| page.deliveries);
-        // What is on its way for the first time is not late.
-        let lost: Vec<CallbackDelivery> = lost.filter(story::is_failed).take(10).collect();
+        let lost = lost.get().map(|page| page.deliveries).unwrap_or_default();
         if lost.is_empty() {
             return nothing();
         }
         let table = crate::part::table(&lost, &columns(), Some(|one| format!("/callbacks/{}", one.id)));
         view! {
-            <section class="part first"><header class="between"><h2>{t("没有送达", "Not delivered")}</h2>{link("/callbacks?state=failed", "", t("全部失败的", "All that failed"))}</header>{table}</section>
+            <section class="part first"><header class="between"><h2>{t("没有送达", "Not delivered")}</h2>{link("/callbacks?state=failing", "", t("全部失败的", "All that failed"))}</header>{table}</section>
             <h2 class="above">{t("全部回调", "All callbacks")}</h2>
         }
         .into_any()
@@ -80,9 +79,20 @@ fn failing() -> AnyView {
     .into_any()
 }
 
-fn states(first: &'static str) -> [(&'static str, &'static str); 5] {
+/// The API's `state` and `failing` for one of [`states`].
+fn state_filter(choice: &str) -> (&str, bool) {
+    match choice {
+        "failing" => ("", true),
+        "retrying" => ("pending", true),
+        state => (state, matches!(state, "failed" | "disabled")),
+    }
+}
+
+fn states() -> [(&'static str, &'static str); 7] {
     [
-        ("", first),
+        ("", t("全部", "All")),
+        ("failing", t("全部未送达", "All failing")),
+        ("retrying", t("等待重试", "Retrying")),
         ("failed", t("失败", "Failed")),
         ("disabled", t("地址已停用", "Address disabled")),
         ("pending", t("发送中", "On its way")),
@@ -107,18 +117,20 @@ fn columns() -> Vec<Column<CallbackDelivery>> {
 
 fn range(open: RwSignal<bool>, found: Load<DeliveryPage>) -> AnyView {
     let work = Work::new();
-    let day = time::full(time::now() - 86_400_000.0).replace(' ', "T");
     let fields = view! {
         <p class="soft">{t("收到过的程序会按 webhook-id 认出重复。", "Programs that had one before know it by its webhook-id.")}</p>
-        {choice("state", t("哪些", "Which"), &states(t("失败和停用的", "Failed and held back"))).required().view(Some(work))}
-        {moment("since", t("从", "From")).value(day.get(..16).unwrap_or_default()).required().view(Some(work))}
+        {choice("state", t("哪些", "Which"), &states()[1..]).value("failing").required().view(Some(work))}
+        {moment("since", t("从", "From")).view(Some(work))}
         {moment("until", t("到", "Until")).view(Some(work))}
     };
     form(work, fields.into_any(), t("重新发送", "Send again"), move |values: Values| {
-        let state = values.text("state");
+        let choice = values.text("state");
+        let (state, failing) = state_filter(&choice);
         let wanted = ResendRequest {
             conversation_id: None,
-            since: time::of_field(&values.text("since")),
+            failing: Some(failing),
+            // Failing callbacks of any age, as in the list. Other states need a start time.
+            since: time::of_field(&values.text("since")).or(failing.then(|| "1970-01-01T00:00:00Z".to_owned())),
             state: DeliveryState::ALL.iter().copied().find(|one| one.as_str() == state),
             until: time::of_field(&values.text("until")),
         };

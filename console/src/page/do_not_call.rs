@@ -21,7 +21,7 @@ pub fn page() -> AnyView {
     let (adding, uploading) = (RwSignal::new(false), RwSignal::new(false));
     let actions = may.then(|| {
         view! {
-            <button type="button" on:click=move |_| uploading.set(true)>{icon("export")}{t("上传 CSV", "Upload CSV")}</button>
+            <button type="button" on:click=move |_| uploading.set(true)>{icon("export")}{t("上传文件", "Upload a file")}</button>
             <button type="button" class="main" on:click=move |_| adding.set(true)>{icon("plus")}{t("添加号码", "Add a number")}</button>
             {dialog(adding, t("添加号码", "Add a number"), move || add(adding, found))}
             {dialog(uploading, t("上传号码", "Upload numbers"), move || upload(found))}
@@ -83,10 +83,10 @@ fn upload(found: Load<DoNotCallPage>) -> AnyView {
     (move || match done.get() {
         Some(done) => told(&done),
         None => {
-            let fields = file("file", t("CSV 文件", "CSV file"))
+            let fields = file("file", t("号码文件", "File"))
                 .hint(t(
-                    "第一列是号码，第二列可以是备注。",
-                    "Numbers in the first column, notes in the second if you like.",
+                    "支持 CSV、文本和 Excel（.xlsx），最大 16 MiB。自动识别号码列。",
+                    "CSV, text or Excel (.xlsx), up to 16 MiB. Number columns are detected automatically.",
                 ))
                 .required()
                 .view(Some(work));
@@ -114,7 +114,7 @@ fn told(done: &UploadedDoNotCall) -> AnyView {
     let reasons =
         if done.reasons.is_empty() { nothing() } else { table(&done.reasons, &columns, None) };
     view! {
-        <p class="num">{done.added}{t(" 个新号码，", " new, ")}{done.known}{t(" 个原来就在，", " known before, ")}{done.rejected}{t(" 行不是号码。", " lines that are no numbers.")}</p>
+        <p class="num">{done.added}{t(" 个新号码，", " new, ")}{done.known}{t(" 个原来就在，", " already listed, ")}{done.duplicates}{t(" 个重复，", " duplicates, ")}{done.rejected}{t(" 行需要检查。", " rows to check.")}</p>
         {reasons}
     }
     .into_any()

@@ -105,7 +105,7 @@ fn receivers(callbacks: CallbackHealth) -> AnyView {
         }
         .into_any()
     });
-    let all = link("/callbacks?state=failed", "", t("查看失败的回调", "See failed callbacks"));
+    let all = link("/callbacks?state=failing", "", t("查看失败的回调", "See failed callbacks"));
     section(
         t("回调送不到", "Callbacks do not get through"),
         view! { <ul class="panel lines">{lines.collect_view()}</ul>{all} }.into_any(),

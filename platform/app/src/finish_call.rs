@@ -2,6 +2,7 @@
 //! in one transaction and exactly once.
 
 use crate::App;
+use crate::callback_urls;
 use crate::directory::{Account, Application};
 use std::sync::Arc;
 use yunling_domain::Micros;
@@ -16,6 +17,7 @@ use yunling_store::calls::Cdr;
 use yunling_store::campaigns;
 use yunling_store::conversations::{NewConversation, Story};
 use yunling_store::deliveries::NewDelivery;
+use yunling_store::deliveries::UrlSource;
 use yunling_store::requests::{Request, RequestState};
 use yunling_store::trace_contexts::platform_side::note;
 use yunling_store::{Lane, RequestKind, StoreError, batches, requests};
@@ -285,8 +287,11 @@ fn delivery(
     account: Option<&Arc<Account>>,
     application: Option<&Arc<Application>>,
 ) -> Option<NewDelivery> {
-    let own_url = request.accepted.urls.get("cdr").and_then(|url| url.as_str()).map(str::to_owned);
-    let url = own_url.or_else(|| application?.notice_url.as_deref().map(str::to_owned))?;
+    let (url, url_source) = callback_urls::resolve(
+        &request.accepted.urls,
+        UrlSource::Notice,
+        application.map(AsRef::as_ref),
+    )?;
     let queued = &facts.attempt.queued;
     let was_dialled = outcome.attempts > 0;
     let (kind, told_as) = match request.accepted.kind {
@@ -321,6 +326,7 @@ fn delivery(
         seq: 0,
         kind: told_as.to_owned(),
         url,
+        url_source,
         body: body.to_json(),
         created_at: facts.ended_at,
     })

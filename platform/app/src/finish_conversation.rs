@@ -2,6 +2,7 @@
 //! and the CDR callback that it causes, in one transaction and exactly once.
 
 use crate::App;
+use crate::callback_urls;
 use crate::compose_cdr::leg_facts;
 use crate::tell_status::national;
 use std::sync::Arc;
@@ -17,6 +18,7 @@ use yunling_domain::{
 use yunling_store::calls::Cdr;
 use yunling_store::conversations::{NewConversation, Story};
 use yunling_store::deliveries::NewDelivery;
+use yunling_store::deliveries::UrlSource;
 use yunling_store::requests::{Request, RequestState};
 use yunling_store::talks::{Talk, TalkEnding};
 use yunling_store::trace_contexts::platform_side::note;
@@ -233,8 +235,11 @@ fn delivery(
     let directory = app.directory();
     let account = directory.account(&facts.account);
     let application = directory.application(&facts.account, &facts.application);
-    let own_url = request.accepted.urls.get("cdr").and_then(|url| url.as_str()).map(str::to_owned);
-    let url = own_url.or_else(|| application?.cdr_url.as_deref().map(str::to_owned))?;
+    let (url, url_source) = callback_urls::resolve(
+        &request.accepted.urls,
+        UrlSource::Cdr,
+        application.map(AsRef::as_ref),
+    )?;
     let shown = |leg: &LegRecord| match is_hidden(facts, leg) {
         true => masked(&leg.shown),
         false => leg.shown.clone(),
@@ -263,6 +268,7 @@ fn delivery(
         seq: facts.seq,
         kind: "click.cdr".to_owned(),
         url,
+        url_source,
         body: body.to_json(),
         created_at: ended_at,
     })

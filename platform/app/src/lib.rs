@@ -10,6 +10,7 @@ pub mod apply;
 pub mod backup;
 pub mod batch_hours;
 pub mod browser_token;
+pub mod callback_urls;
 pub mod callee_facts;
 pub mod campaigns;
 pub mod cancel_click;

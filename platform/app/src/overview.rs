@@ -9,8 +9,8 @@ use yunling_domain::{ApplicationId, ConversationId, Micros};
 use yunling_store::attempts::{self, Load};
 use yunling_store::call_counts::{self, CallCount};
 use yunling_store::calls::{CallFilter, Cdr};
-use yunling_store::endpoints::{self, Endpoint};
-use yunling_store::{PageRequest, RequestKind, StoreError, TimeRange, deliveries};
+use yunling_store::deliveries::FailingUrl;
+use yunling_store::{PageRequest, RequestKind, TimeRange, deliveries};
 
 /// The most hours that are shown: a month.
 pub const MOST_HOURS: u32 = 31 * 24;
@@ -36,8 +36,8 @@ pub struct Overview {
     pub today: CallCount,
     /// Callbacks that are to be tried; nothing for whoever may not read callbacks.
     pub pending: Option<u64>,
-    /// Receivers of callbacks that fail or were disabled.
-    pub failing: Vec<Endpoint>,
+    /// URLs that have failing callbacks.
+    pub failing: Vec<FailingUrl>,
     /// The conversations that failed last, the latest first.
     pub lately: Vec<FailedLately>,
 }
@@ -76,7 +76,7 @@ pub async fn run(app: &App, caller: &Granted<ReadCalls>, hours: u32) -> Result<O
     let (pending, failing) = match caller.scopes().include(Scope::ReadDeliveries) {
         true => {
             let pending = deliveries::pending(reader, account, MOST_PENDING).await?;
-            (Some(pending), failing(app, caller).await?)
+            (Some(pending), deliveries::failing_urls(app.store().reader(), caller.account()).await?)
         }
         false => (None, Vec::new()),
     };
@@ -89,12 +89,6 @@ pub async fn run(app: &App, caller: &Granted<ReadCalls>, hours: u32) -> Result<O
         failing,
         lately: lately(app, caller).await?,
     })
-}
-
-async fn failing(app: &App, caller: &Granted<ReadCalls>) -> Result<Vec<Endpoint>, StoreError> {
-    let mut all = endpoints::list(app.store().reader(), caller.account()).await?;
-    all.retain(|one| one.disabled_at.is_some() || one.consecutive_failures > 0);
-    Ok(all)
 }
 
 /// Every hour from the first to the present one, those without calls too.

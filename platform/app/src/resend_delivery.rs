@@ -1,4 +1,4 @@
-//! Sends callbacks again, with the same identifier and body: one, or all that were given up and fit
+//! Sends callbacks again, with the same identifier and body: one, or all failing ones that fit
 //! a filter.
 
 use crate::idempotency::{Idempotency, Once, Repeatable};
@@ -36,6 +36,7 @@ pub async fn run(
         Resend::Matching(filter) => {
             let filter = json!({
                 "state": filter.state.map(deliveries::DeliveryState::as_str),
+                "failing": filter.failing,
                 "endpoint": filter.endpoint_id,
                 "conversation": filter.conversation_id,
                 "from": filter.created.from,

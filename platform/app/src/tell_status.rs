@@ -2,10 +2,12 @@
 //! state of each leg.
 
 use crate::App;
+use crate::callback_urls;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::{CallStatus, StatusCallback, StatusFacts};
 use yunling_domain::numbers::masked;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, Number};
+use yunling_store::deliveries::UrlSource;
 use yunling_store::deliveries::{self, NewDelivery};
 use yunling_store::requests::Request;
 use yunling_store::{Lane, StoreError};
@@ -14,6 +16,7 @@ use yunling_store::{Lane, StoreError};
 #[derive(Debug, Clone)]
 pub struct Listener {
     url: String,
+    url_source: Option<UrlSource>,
     account: AccountId,
     application: ApplicationId,
     conversation: ConversationId,
@@ -57,12 +60,16 @@ impl Listener {
         is_masked: bool,
     ) -> Option<Self> {
         let accepted = &request.accepted;
-        let own_url = accepted.urls.get("status").and_then(|url| url.as_str()).map(str::to_owned);
         let directory = app.directory();
         let application = directory.application(&accepted.account, &accepted.application);
-        let url = own_url.or_else(|| application?.status_url.as_deref().map(str::to_owned))?;
+        let (url, url_source) = callback_urls::resolve(
+            &accepted.urls,
+            UrlSource::Status,
+            application.map(AsRef::as_ref),
+        )?;
         Some(Self {
             url,
+            url_source,
             account: accepted.account.clone(),
             application: accepted.application.clone(),
             conversation: conversation.clone(),
@@ -129,6 +136,7 @@ fn delivery(app: &App, listener: &Listener, told: &LegStatus) -> NewDelivery {
         seq: told.seq,
         kind: "click.status".to_owned(),
         url: listener.url.clone(),
+        url_source: listener.url_source,
         body: body.to_json(),
         created_at: told.at,
     }

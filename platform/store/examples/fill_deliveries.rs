@@ -31,6 +31,7 @@ async fn main() -> Result<(), Failed> {
         seq: 0,
         kind: "notice.result".to_owned(),
         url: url.clone(),
+        url_source: None,
         body: format!(
             "{{\"callid\":\"CAbench{n:09}\",\"result\":\"0\",\"userdata\":\"{:450}\"}}",
             ""

@@ -4,6 +4,7 @@ mod audio_click;
 mod audio_notice;
 mod audio_recordings;
 mod backup;
+mod callback_urls;
 mod calls_batch;
 mod calls_campaign;
 mod calls_click;

@@ -22,7 +22,7 @@ use super::schedule::{self, JITTER_PER_MILLE, Next, Outcome};
 use super::sender::{self, Sender};
 use super::wakes::Wakes;
 use super::{DeliverySettings, claim_ms, millis};
-use super::{alarm, hold_back};
+use super::{alarm, current_url, hold_back};
 
 /// Rows of one receiver that one window reads: more than a lane is wide, because first attempts of
 /// one conversation wait for each other and must not hide another conversation's.
@@ -165,6 +165,10 @@ impl Deliverer {
             exclude_accounts: self.lanes.full_accounts(),
         };
         let due = platform_side::due(self.app.store().reader(), &wanted).await?;
+        if !due.deliveries.is_empty() {
+            // Another node may have changed the URL or the signing secret just now.
+            self.app.refresh().await?;
+        }
         let may_be_more = !wanted.exclude.is_empty()
             || !wanted.exclude_accounts.is_empty()
             || due.go_on_above.is_some()
@@ -296,8 +300,13 @@ async fn traced(by: Means, delivery: Delivery) -> Ended {
 }
 
 /// One attempt at one delivery, from the POST to the record.
-async fn attempt(by: Means, delivery: Delivery) -> Ended {
+async fn attempt(by: Means, mut delivery: Delivery) -> Ended {
     let Means { app, sender, acknowledgements } = by;
+    if let Err(error) = current_url::follow(&app, &mut delivery).await {
+        let id = delivery.caused.id;
+        tracing::warn!(delivery = id, %error, "failed to store a callback's new URL; it will be retried");
+        return Ended { id, answered: None, due_again: None };
+    }
     let directory = app.directory();
     let application = directory.application(&delivery.account, &delivery.caused.application);
     let secrets = application.map(|application| &application.webhook_secrets[..]);

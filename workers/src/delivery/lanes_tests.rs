@@ -12,6 +12,7 @@ fn delivery(id: &str, endpoint: i64, conversation: &str, tries: u32) -> Delivery
             seq: 0,
             kind: "call.status".to_owned(),
             url: "http://receiver.example/".to_owned(),
+            url_source: None,
             body: "{}".to_owned(),
             created_at: Micros(0),
         },

@@ -4,6 +4,7 @@
 
 mod acknowledged;
 pub(crate) mod alarm;
+mod current_url;
 mod deliverer;
 mod guard;
 pub(crate) mod hold_back;

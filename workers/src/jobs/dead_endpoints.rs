@@ -96,8 +96,8 @@ async fn newest(
     let filter = DeliveryFilter {
         state: Some(state),
         endpoint_id: Some(endpoint.id),
-        conversation_id: None,
         created,
+        ..DeliveryFilter::default()
     };
     let page = PageRequest { limit: 20, after: None };
     let reader = desk.app().store().reader();

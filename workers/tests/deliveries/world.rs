@@ -158,6 +158,7 @@ impl World {
             seq: 0,
             kind: "notice.result".to_owned(),
             url: url.to_owned(),
+            url_source: None,
             body: format!("{{\"id\":\"{id}\",\"name\":\"云铃\"}}"),
             created_at: self.app.clock().now(),
         }

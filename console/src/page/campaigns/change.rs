@@ -10,7 +10,7 @@ use crate::sheet::{self, Sheet};
 
 /// What a campaign keeps.
 const KEPT: &str =
-    "appid contents lang times finishkey repeatkey finishvoice userdata cdrUrl finishedUrl cron";
+    "appid contents lang times finishkey repeatkey finishvoice userdata finishedUrl cron";
 
 pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
     // Untracked: its counts are read again and again, and what is being written must stay.
@@ -21,7 +21,12 @@ pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
         let sheet = Sheet::new(work, description, definition.clone(), KEPT, false);
         form(work, sheet.view("NewCampaign"), t("保存", "Save"), move |_| {
             let address = format!("/api/v1/campaigns/{id}");
-            let request = Request::<Campaign>::to("PUT", &address).json(&sheet.document());
+            let mut definition = sheet.document();
+            // An absent `cdrUrl` would keep the old one.
+            if definition["cdrUrl"].is_null() {
+                definition["cdrUrl"] = "".into();
+            }
+            let request = Request::<Campaign>::to("PUT", &address).json(&definition);
             work.run(request.send(), move |changed| {
                 toast(t("已保存，继续后生效", "Saved; it counts when the campaign goes on"));
                 campaign.put(changed);

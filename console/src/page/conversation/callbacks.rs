@@ -91,7 +91,7 @@ pub fn state(state: DeliveryState, tries: u32) -> AnyView {
     match state {
         DeliveryState::Delivered => badge(Tone::Good, t("已送达", "Delivered")),
         DeliveryState::Pending if tries == 0 => badge(Tone::Busy, t("发送中", "On its way")),
-        DeliveryState::Pending => badge(Tone::Warn, t("等待重试", "To be tried again")),
+        DeliveryState::Pending => badge(Tone::Warn, t("等待重试", "Retrying")),
         DeliveryState::Failed => badge(Tone::Bad, t("失败", "Failed")),
         DeliveryState::Disabled => badge(Tone::Bad, t("地址已停用", "Address disabled")),
     }

@@ -3,6 +3,7 @@
 use super::FINISHED_URL;
 use super::definition::{self, Definition};
 use super::get::{CampaignView, view};
+use crate::directory::Application;
 use crate::field_text::FieldText;
 use crate::idempotency::{Idempotency, Once, Repeatable};
 use crate::principal::{Granted, SendNotices};
@@ -64,8 +65,7 @@ async fn make(
     }
     let now = app.clock().now();
     let id = RequestId::new(app.ids().mint(IdKind::Request));
-    let mut addresses = urls(checked.cdr_url, None, application);
-    addresses[FINISHED_URL] = checked.finished_url.into();
+    let addresses = callback_urls(&checked, application);
     let request = NewRequest {
         id: id.clone(),
         account: account.id.clone(),
@@ -106,4 +106,14 @@ async fn make(
             })
         })
         .await
+}
+
+/// A campaign's callback URLs, as stored with its request.
+pub(super) fn callback_urls(
+    checked: &definition::Checked,
+    application: &Application,
+) -> serde_json::Value {
+    let mut urls = urls(checked.cdr_url.clone(), None, application);
+    urls[FINISHED_URL] = checked.finished_url.clone().into();
+    urls
 }

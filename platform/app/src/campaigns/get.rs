@@ -1,12 +1,14 @@
 //! One campaign of an account, with its counts.
 
 use super::{FINISHED_URL, not_found};
+use crate::callback_urls;
 use crate::principal::{Granted, ReadCalls, ScopeKind};
 use crate::{App, Refusal};
 use yunling_domain::RequestId;
 use yunling_domain::campaign::CampaignContents;
 use yunling_domain::error_code::INTERNAL;
 use yunling_store::campaigns::{self, Progress};
+use yunling_store::deliveries::UrlSource;
 use yunling_store::requests;
 
 /// A campaign as its tenant sees it.
@@ -56,7 +58,7 @@ pub(super) async fn view<S: ScopeKind>(
         progress,
         contents,
         userdata: request.accepted.userdata,
-        cdr_url: url("cdr"),
+        cdr_url: callback_urls::explicit(&urls, UrlSource::Notice),
         finished_url: url(FINISHED_URL),
     })
 }

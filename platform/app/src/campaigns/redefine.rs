@@ -11,7 +11,7 @@ use crate::{App, Refusal, submit_notice};
 use yunling_domain::RequestId;
 use yunling_domain::error_code::{CONFLICT, UNKNOWN_APPLICATION};
 use yunling_store::audit::{self, AuditEntry};
-use yunling_store::campaigns::{self, Campaign, CampaignState, Changed, Redefinition};
+use yunling_store::campaigns::{self, CampaignState, Changed, Redefinition};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
 
 /// Defines a campaign anew. Numbers that wait for what a rule said before are asked about again when it
@@ -31,19 +31,19 @@ pub async fn run(
     if !campaign.state.takes_changes() {
         return Err(not_in(campaign.state));
     }
-    let checked = check(app, caller, &stands, definition)?;
+    let (checked, urls) = check(app, caller, &stands, definition)?;
     let entry = AuditEntry {
         at: now,
         account: caller.account().clone(),
         who: caller.who().to_owned(),
         action: "campaign.change".to_owned(),
         object: format!("campaign/{id}"),
-        detail: serde_json::json!({ "changed": changes(campaign, &checked) }),
+        detail: serde_json::json!({ "changed": changes(&stands, &checked) }),
     };
     let mut changed = campaign.clone();
     (changed.name, changed.rules) = (checked.name, checked.rules);
     let next_fire_at = first_fire(&changed, now)?;
-    let new = Redefinition { name: changed.name, rules: changed.rules, next_fire_at };
+    let new = Redefinition { name: changed.name, rules: changed.rules, next_fire_at, urls };
     // First, and not in one transaction: a crash in between only has numbers asked about once more.
     ask_again(app, id).await?;
     let (account, request) = (caller.account().clone(), id.clone());
@@ -74,12 +74,13 @@ fn not_in(state: CampaignState) -> Refusal {
     ))
 }
 
+/// The checked definition, and the callback URLs to store with it.
 fn check(
     app: &App,
     caller: &Granted<SendNotices>,
     stands: &CampaignView,
     definition: &Definition,
-) -> Result<Checked, Refusal> {
+) -> Result<(Checked, serde_json::Value), Refusal> {
     let directory = app.directory();
     let account =
         directory.account(caller.account()).ok_or_else(|| Refusal::new(UNKNOWN_APPLICATION))?;
@@ -92,9 +93,14 @@ fn check(
     if application.id != stands.progress.campaign.application {
         return Err(fixed("appid"));
     }
-    let checked = definition::check(app, account, application, definition)?;
+    let mut checked = definition::check(app, account, application, definition)?;
+    // An absent `cdrUrl` stays as it is; an empty one inherits the application's again.
+    if definition.cdr_url.is_none() {
+        checked.cdr_url.clone_from(&stands.cdr_url);
+    }
+    let urls = super::create::callback_urls(&checked, application);
     match unlike(stands, &checked) {
-        None => Ok(checked),
+        None => Ok((checked, urls)),
         Some(field) => Err(fixed(field)),
     }
 }
@@ -110,8 +116,6 @@ fn unlike(stands: &CampaignView, wanted: &Checked) -> Option<&'static str> {
         ("repeatkey", said.repeat_key == says.repeat_key),
         ("finishvoice", said.finish_voice == says.finish_voice),
         ("userdata", stands.userdata == wanted.userdata),
-        // Where there was none, it became the application's.
-        ("cdrUrl", wanted.cdr_url.is_none() || stands.cdr_url == wanted.cdr_url),
         ("finishedUrl", stands.finished_url == wanted.finished_url),
         ("cron", stands.progress.campaign.cron == cron),
     ];
@@ -119,10 +123,12 @@ fn unlike(stands: &CampaignView, wanted: &Checked) -> Option<&'static str> {
 }
 
 /// What is other than before, for whoever asks later.
-fn changes(campaign: &Campaign, wanted: &Checked) -> Vec<&'static str> {
+fn changes(stands: &CampaignView, wanted: &Checked) -> Vec<&'static str> {
+    let campaign = &stands.progress.campaign;
     let (were, are) = (&campaign.rules, &wanted.rules);
     let parts = [
         ("name", campaign.name != wanted.name),
+        ("cdrUrl", stands.cdr_url != wanted.cdr_url),
         ("startsAt", were.schedule.starts_at != are.schedule.starts_at),
         ("endsAt", were.schedule.ends_at != are.schedule.ends_at),
         ("windows", were.schedule.windows != are.schedule.windows),

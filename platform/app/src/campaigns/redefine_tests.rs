@@ -109,7 +109,6 @@ async fn what_cannot_be_changed_is_named() {
         (Definition { finishkey: text("2"), ..base() }, "finishkey"),
         (Definition { repeatkey: text("2"), ..base() }, "repeatkey"),
         (Definition { userdata: text("x"), ..base() }, "userdata"),
-        (Definition { cdr_url: text("https://example.com/x"), ..base() }, "cdrUrl"),
         (Definition { finished_url: text("https://example.com/x"), ..base() }, "finishedUrl"),
         (Definition { cron: text("0 9 * * *"), ..base() }, "cron"),
     ];
@@ -121,4 +120,19 @@ async fn what_cannot_be_changed_is_named() {
     let refusal = redefined(&world, &id, &wrong).await.unwrap_err();
     assert_eq!((refusal.code, refusal.field.as_deref()), (BAD_PARAMETER, Some("windows[0]")));
     assert_eq!(read(&world, &id).await.progress.campaign.name, "spring");
+}
+
+#[tokio::test]
+async fn the_result_url_is_inherited_until_it_is_set() {
+    let world = World::open().await;
+    let id = made(&world, &definition(), &list_of(1)).await;
+    assert_eq!(read(&world, &id).await.cdr_url, None);
+    let (first, second) = (Some("https://example.com/1"), Some("https://example.com/2"));
+    for (sent, stored) in
+        [(None, None), (first, first), (second, second), (None, second), (Some(""), None)]
+    {
+        let changed = Definition { cdr_url: sent.map(str::to_owned), ..definition() };
+        let view = redefined(&world, &id, &changed).await.unwrap();
+        assert_eq!(view.cdr_url.as_deref(), stored, "after sending {sent:?}");
+    }
 }

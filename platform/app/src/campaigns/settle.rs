@@ -156,6 +156,7 @@ async fn told(
         seq: 0,
         kind: "campaign.finished".to_owned(),
         url: url.to_owned(),
+        url_source: None,
         body: body.to_json(),
         created_at: now,
     }))

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use yunling_domain::cdr::CdrObject;
 use yunling_domain::{AccountId, ApplicationId, Micros};
+use yunling_store::deliveries::UrlSource;
 use yunling_store::deliveries::{self, DeliveryState, NewDelivery};
 use yunling_store::exports::{Export, Holder, Progress, platform_side};
 use yunling_store::{Cursor, Lane, StoreError};
@@ -86,6 +87,7 @@ pub(crate) fn batch(
         seq: 0,
         kind: "cdr.batch".to_owned(),
         url,
+        url_source: Some(UrlSource::Cdr),
         body: format!("{{\"cdrs\":[{}]}}", texts.join(",")),
         created_at: now,
     }

@@ -6,6 +6,7 @@ use serde_json::json;
 use yunling_domain::error_code::{BAD_PARAMETER, NO_CDR_URL, SCOPE_MISSING};
 use yunling_domain::{IdKind, Micros};
 use yunling_store::deliveries::NewDelivery;
+use yunling_store::deliveries::UrlSource;
 use yunling_store::exports::platform_side::ExportEnd;
 use yunling_store::exports::{Export, ExportFormat, Progress};
 
@@ -87,6 +88,7 @@ pub(super) fn callback(
         seq: 0,
         kind: "cdr.export".to_owned(),
         url,
+        url_source: Some(UrlSource::Cdr),
         body: body.to_string(),
         created_at: end.at,
     })

@@ -3,6 +3,7 @@ use crate::App;
 use crate::finish_conversation::RecordingFacts;
 use serde_json::json;
 use yunling_domain::{AccountId, ConversationId, RecordingId};
+use yunling_store::deliveries::UrlSource;
 use yunling_store::deliveries::{self, NewDelivery};
 use yunling_store::recordings::{self, Recording, RecordingEnd, RecordingState};
 use yunling_store::{Lane, StoreError};
@@ -144,6 +145,7 @@ fn ready_callback(app: &App, recording: &Recording) -> Option<NewDelivery> {
         seq: 0,
         kind: "recording.ready".to_owned(),
         url: url.to_owned(),
+        url_source: Some(UrlSource::Recording),
         body: body.to_string(),
         created_at: recording.ready_at.unwrap_or(begun.created_at),
     })

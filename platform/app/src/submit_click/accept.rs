@@ -3,6 +3,7 @@
 
 use super::validate::Checked;
 use super::{Accepted, Envelope, ROUTE, gate};
+use crate::callback_urls;
 use crate::click::{ClickSpec, Side};
 use crate::directory::{Account, Application};
 use crate::{App, Refusal, store_call};
@@ -10,6 +11,7 @@ use yunling_domain::{CallId, ConversationId, IdKind, Micros, RequestId};
 use yunling_store::RequestKind;
 use yunling_store::attempts::{AttemptLane, NewAttempt};
 use yunling_store::clicks::Click;
+use yunling_store::deliveries::UrlSource;
 use yunling_store::requests::NewRequest;
 
 /// A click that is not dialled within this time is not dialled at all: whoever clicked has gone.
@@ -102,6 +104,9 @@ pub(super) async fn store(
         masked: checked.masked,
         subject,
     };
+    let mut urls = serde_json::json!({});
+    callback_urls::store(&mut urls, UrlSource::Cdr, checked.cdr_url, application);
+    callback_urls::store(&mut urls, UrlSource::Status, checked.status_url, application);
     let request = NewRequest {
         id: accepted.request.clone(),
         account: account.id.clone(),
@@ -110,13 +115,7 @@ pub(super) async fn store(
         spec: serde_json::to_value(&spec).expect("a spec is texts and numbers, which become JSON"),
         to_raw: checked.callee_raw,
         userdata: checked.user_data,
-        // As they are now: a request keeps the addresses that it was accepted with.
-        urls: serde_json::json!({
-            "cdr": checked.cdr_url.or_else(|| application.cdr_url.as_deref().map(str::to_owned)),
-            "status": checked
-                .status_url
-                .or_else(|| application.status_url.as_deref().map(str::to_owned)),
-        }),
+        urls,
         from_number: checked.callee_cli.as_ref().map(|line| line.national().to_owned()),
         api_version: envelope.api_version,
         created_at: now,

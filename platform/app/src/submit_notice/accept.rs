@@ -2,10 +2,12 @@
 
 use super::validate::{Callee, Checked};
 use super::{Accepted, Envelope, Passed, Single};
+use crate::callback_urls;
 use crate::directory::{Account, Application};
 use crate::{App, Refusal, store_call};
 use yunling_domain::{CallId, ConversationId, IdKind, RequestId};
 use yunling_store::attempts::NewAttempt;
+use yunling_store::deliveries::UrlSource;
 use yunling_store::requests::NewRequest;
 
 pub(super) async fn store(
@@ -74,8 +76,7 @@ pub(crate) fn urls(
     status_url: Option<String>,
     application: &Application,
 ) -> serde_json::Value {
-    serde_json::json!({
-        "cdr": cdr_url.or_else(|| application.notice_url.as_deref().map(str::to_owned)),
-        "status": status_url,
-    })
+    let mut urls = serde_json::json!({ "status": status_url });
+    callback_urls::store(&mut urls, UrlSource::Notice, cdr_url, application);
+    urls
 }

@@ -163,10 +163,13 @@ struct ResendRequest {
     since: Option<String>,
     /// Caused before this time (RFC 3339).
     until: Option<String>,
-    /// Only those in this state. Absent: those that were given up or held back.
+    /// Only those in this state. By default, all failing callbacks.
     state: Option<State>,
     /// Only those of this conversation.
     conversation_id: Option<String>,
+    /// If true, only failing callbacks. With the state `pending`, those that are being retried.
+    #[oai(skip_serializing_if_is_none)]
+    failing: Option<bool>,
 }
 
 /// What was done.
@@ -209,12 +212,15 @@ impl DeliveriesApi {
         limit: Query<Option<u32>>,
         /// The `nextCursor` of the page before.
         cursor: Query<Option<String>>,
+        /// If true, only failing callbacks: being retried, given up or held back.
+        failing: Query<Option<bool>>,
     ) -> Result<Json<DeliveryPage>, Problem> {
         let filter = DeliveryFilter {
             state: state.0.map(DeliveryState::from),
             endpoint_id: None,
             conversation_id: conversation_id.0.map(ConversationId::new),
             created: range(since.0.as_deref(), until.0.as_deref())?,
+            failing: failing.0.unwrap_or(false),
         };
         let page = page(limit.0, cursor.0.as_deref())?;
         let found = list_deliveries::run(&app, &caller.0, &filter, &page).await?;
@@ -270,7 +276,8 @@ impl DeliveriesApi {
 
     /// Send a range of callbacks again
     ///
-    /// Those that were given up or held back and that the conditions pick. Needs the scope
+    /// By default, the failing callbacks in the range: being retried, given up or held back. A callback
+    /// that inherited its URL goes to the application's current URL. Needs the scope
     /// `deliveries:resend`.
     #[oai(
         path = "/api/v1/callback-deliveries/resend",
@@ -304,6 +311,7 @@ impl DeliveriesApi {
             endpoint_id: None,
             conversation_id: request.conversation_id.map(ConversationId::new),
             created,
+            failing: request.failing.unwrap_or(false),
         };
         let matching = Resend::Matching(filter);
         let resent = resend_delivery::run(&app, &caller.0, matching, key).await?;

@@ -7,9 +7,10 @@ use poem_openapi::{Object, OpenApi};
 use yunling_app::overview::{self, FailedLately, MOST_HOURS};
 use yunling_app::principal::ReadCalls;
 use yunling_app::{App, Refusal};
+use yunling_domain::Micros;
 use yunling_domain::error_code::BAD_PARAMETER;
 use yunling_store::call_counts::CallCount;
-use yunling_store::endpoints::Endpoint;
+use yunling_store::deliveries::FailingUrl;
 
 use super::Problem;
 use super::bilingual::Bilingual;
@@ -77,15 +78,16 @@ struct CallbackHealth {
     /// On their way; counted up to 100,000.
     #[oai(skip_serializing_if_is_none)]
     pending: Option<u64>,
+    /// Up to 20 URLs, from the newest 10,000 failing callbacks.
     failing: Vec<FailingReceiver>,
 }
 
-/// A receiver of callbacks (scheme, host and port) that fails, or an address that was disabled.
+/// A URL with callbacks that are being retried, were given up or are held back.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct FailingReceiver {
     url: String,
-    /// When the first of the failures was.
+    /// When the oldest of these callbacks was created.
     #[oai(skip_serializing_if_is_none)]
     since: Option<String>,
     #[oai(skip_serializing_if_is_none)]
@@ -123,12 +125,12 @@ impl From<CallCount> for CallDay {
     }
 }
 
-impl From<Endpoint> for FailingReceiver {
-    fn from(receiver: Endpoint) -> Self {
+impl From<FailingUrl> for FailingReceiver {
+    fn from(receiver: FailingUrl) -> Self {
         Self {
-            since: receiver.failing_since.or(receiver.disabled_at).map(shown),
-            last_error: receiver.last_error.or(receiver.reason),
-            disabled: receiver.disabled_at.is_some(),
+            since: Some(shown(Micros(receiver.since))),
+            last_error: receiver.last_error,
+            disabled: receiver.disabled,
             url: receiver.url,
         }
     }

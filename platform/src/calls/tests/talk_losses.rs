@@ -183,6 +183,7 @@ async fn what_was_told_to_begin_is_told_to_end() {
         seq: 0,
         kind: "click.status".to_owned(),
         url: "http://127.0.0.1:9/talk-status".to_owned(),
+        url_source: None,
         body: json!({ "to": "12306", "callStatus": "initiated", "callCause": "" }).to_string(),
         created_at: exchange.rig.app.clock().now(),
     };

@@ -9,7 +9,7 @@ use crate::{
     StoreError, backend,
     entity::{
         campaign::{ActiveModel, Column, Entity},
-        campaign_line,
+        campaign_line, request,
     },
 };
 
@@ -22,6 +22,8 @@ pub struct Redefinition {
     pub rules: Rules,
     /// Of a recurring one: when the next run is due.
     pub next_fire_at: Option<Micros>,
+    /// The callback URLs of its request.
+    pub urls: serde_json::Value,
 }
 
 /// Changes a draft or a paused campaign. Its caller IDs are shown equally often from now on, whatever
@@ -61,6 +63,12 @@ pub async fn redefine(
         let detail = format!("campaign {id} is being changed by somebody else");
         return Err(StoreError::Conflict(detail));
     }
+    request::Entity::update_many()
+        .set(request::ActiveModel { urls: Set(new.urls.clone()), ..Default::default() })
+        .filter(request::Column::Id.eq(id.as_str()))
+        .filter(request::Column::Account.eq(account.as_str()))
+        .exec(tx)
+        .await?;
     campaign_line::Entity::delete_many()
         .filter(campaign_line::Column::RequestId.eq(id.as_str()))
         .exec(tx)

@@ -3,17 +3,21 @@
 
 mod acknowledge;
 mod deliverer;
+mod failing;
 mod hold_back;
 mod resend;
+mod url_source;
 
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter,
-    QueryOrder, QuerySelect,
+    ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult,
+    QueryFilter, QueryOrder, QuerySelect, sea_query::Expr,
 };
 use std::collections::HashMap;
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros};
 
+pub use failing::{FailingUrl, failing_urls};
 pub use resend::{Resend, resend_one, resend_these, resendable};
+pub use url_source::{UrlSource, set_url};
 
 use crate::{
     Cursor, Page, PageRequest, StoreError, TimeRange, backend, compare, endpoints,
@@ -76,6 +80,8 @@ pub struct NewDelivery {
     pub kind: String,
     /// Where it goes.
     pub url: String,
+    /// Set if `url` is the application's: every attempt then uses the application's current URL.
+    pub url_source: Option<UrlSource>,
     /// The bytes of the body.
     pub body: String,
     /// When it was caused; it is due at once.
@@ -122,6 +128,7 @@ impl TryFrom<Model> for Delivery {
                 seq: row.seq.unsigned_abs(),
                 kind: row.kind,
                 url: row.url,
+                url_source: row.url_source.as_deref().and_then(UrlSource::parse),
                 body: row.body,
                 created_at: Micros(row.created_at),
             },
@@ -147,6 +154,20 @@ pub struct DeliveryFilter {
     pub conversation_id: Option<ConversationId>,
     /// Caused in this range.
     pub created: TimeRange,
+    /// Only those that are being retried, were given up or are held back.
+    pub failing: bool,
+}
+
+impl DeliveryFilter {
+    fn condition(&self) -> Condition {
+        let conversation = self.conversation_id.as_ref();
+        Condition::all()
+            .add(compare::within(Column::CreatedAt, self.created))
+            .add_option(self.state.map(|state| Column::State.eq(state as i16)))
+            .add_option(self.failing.then(|| Expr::cust(failing::FAILING)))
+            .add_option(self.endpoint_id.map(|endpoint| Column::EndpointId.eq(endpoint)))
+            .add_option(conversation.map(|id| Column::ConversationId.eq(id.as_str())))
+    }
 }
 
 /// Puts an event into the outbox, due at once, or held back where its address is disabled.
@@ -169,6 +190,7 @@ pub async fn insert(
         seq: Set(i32::try_from(new.seq).unwrap_or(i32::MAX)),
         kind: Set(new.kind.clone()),
         url: Set(new.url.clone()),
+        url_source: Set(new.url_source.map(|source| source.as_str().to_owned())),
         body: Set(new.body.clone()),
         state: Set(state as i16),
         next_at: Set(new.created_at.0),
@@ -295,18 +317,8 @@ pub async fn list(
     filter: &DeliveryFilter,
     page: &PageRequest,
 ) -> Result<Page<Delivery>, StoreError> {
-    let mut find = Entity::find()
-        .filter(Column::Account.eq(account.as_str()))
-        .filter(compare::within(Column::CreatedAt, filter.created));
-    if let Some(state) = filter.state {
-        find = find.filter(Column::State.eq(state as i16));
-    }
-    if let Some(endpoint) = filter.endpoint_id {
-        find = find.filter(Column::EndpointId.eq(endpoint));
-    }
-    if let Some(conversation) = &filter.conversation_id {
-        find = find.filter(Column::ConversationId.eq(conversation.as_str()));
-    }
+    let mut find =
+        Entity::find().filter(Column::Account.eq(account.as_str())).filter(filter.condition());
     if let Some(cursor) = &page.after {
         find = find.filter(compare::after(
             Column::CreatedAt,

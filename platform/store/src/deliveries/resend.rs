@@ -7,7 +7,7 @@ use yunling_domain::{AccountId, Micros};
 
 use super::{DeliveryFilter, DeliveryState};
 use crate::{
-    Cursor, StoreError, compare,
+    Cursor, StoreError,
     entity::delivery::{Column, Entity},
 };
 
@@ -16,8 +16,7 @@ use crate::{
 pub enum Resend {
     /// One, in whatever state it is, delivered ones too.
     One(String),
-    /// Those that were given up or held back and that the filter picks; with a state in the filter,
-    /// those of that state.
+    /// Those that the filter selects; only failing ones unless it names a state.
     Matching(DeliveryFilter),
 }
 
@@ -33,20 +32,8 @@ fn due_again(account: &AccountId, now: Micros) -> UpdateMany<Entity> {
 }
 
 fn picked(filter: &DeliveryFilter) -> Condition {
-    let states = match filter.state {
-        Some(state) => vec![state as i16],
-        None => vec![DeliveryState::Failed as i16, DeliveryState::Disabled as i16],
-    };
-    Condition::all()
-        .add(compare::within(Column::CreatedAt, filter.created))
-        .add(Column::State.is_in(states))
-        .add_option(filter.endpoint_id.map(|endpoint| Column::EndpointId.eq(endpoint)))
-        .add_option(
-            filter
-                .conversation_id
-                .as_ref()
-                .map(|conversation| Column::ConversationId.eq(conversation.as_str())),
-        )
+    let failing = filter.failing || filter.state.is_none();
+    DeliveryFilter { failing, ..filter.clone() }.condition()
 }
 
 /// Makes one delivery due at `now`, whatever became of it.

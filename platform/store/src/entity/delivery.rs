@@ -16,6 +16,7 @@ pub(crate) struct Model {
     pub(crate) kind: String,
     #[sea_orm(column_type = "Text")]
     pub(crate) url: String,
+    pub(crate) url_source: Option<String>,
     /// Kept as sent, so that every repeat has the same bytes.
     #[sea_orm(column_type = "Text")]
     pub(crate) body: String,

@@ -97,6 +97,7 @@ pub(crate) fn delivery(name: &str, url: &str) -> NewDelivery {
         seq: 0,
         kind: "notice.result".to_owned(),
         url: url.to_owned(),
+        url_source: None,
         body: r#"{"result":"0"}"#.to_owned(),
         created_at: NOON,
     }

@@ -963,6 +963,7 @@ class Operations:
         until: datetime | str | None = None,
         limit: int | None = None,
         cursor: str | None = None,
+        failing: bool | None = None,
     ) -> Pages[t.CallbackDelivery, t.DeliveryPage]:
         """List callback deliveries
 
@@ -975,12 +976,13 @@ class Operations:
         :param until: Caused before this time (RFC 3339).
         :param limit: The most rows to give, 1 to 500.
         :param cursor: The `nextCursor` of the page before.
+        :param failing: If true, only failing callbacks: being retried, given up or held back.
         """
         return self._transport.pages(
             "deliveries",
             "GET",
             "/api/v1/callback-deliveries",
-            query={"state": state, "conversationId": conversation_id, "since": since, "until": until, "limit": limit, "cursor": cursor},
+            query={"state": state, "conversationId": conversation_id, "since": since, "until": until, "limit": limit, "cursor": cursor, "failing": failing},
         )
 
     def resend_callback_deliveries(
@@ -991,7 +993,8 @@ class Operations:
     ) -> t.Resent:
         """Send a range of callbacks again
 
-        Those that were given up or held back and that the conditions pick. Needs the scope
+        By default, the failing callbacks in the range: being retried, given up or held back. A callback
+        that inherited its URL goes to the application's current URL. Needs the scope
         `deliveries:resend`.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
@@ -1883,8 +1886,8 @@ class Operations:
     ) -> t.UploadedDoNotCall:
         """Upload numbers not to be called
 
-        The body is a CSV file in UTF-8 or GB18030 of at most 16 MiB: a number in the first column, a note in the
-        second if there is one. Lines that are no numbers are passed over and told. Needs the scope
+        The body is a CSV, text or .xlsx file of at most 16 MiB. Number columns are found by their headers
+        or contents. Every phone number is listed, or its row is reported in `reasons`. Needs the scope
         `notices:send`.
         """
         return self._transport.json(

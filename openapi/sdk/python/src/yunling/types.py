@@ -674,6 +674,7 @@ class CallbackDelivery(TypedDict):
 class CallbackHealth(TypedDict):
     """How callbacks get through; empty for whoever may not read callbacks."""
     failing: list[FailingReceiver]
+    """Up to 20 URLs, from the newest 10,000 failing callbacks."""
     pending: NotRequired[int]
     """On their way; counted up to 100,000."""
 
@@ -1591,12 +1592,12 @@ class FailedConversation(TypedDict):
 
 
 class FailingReceiver(TypedDict):
-    """A receiver of callbacks (scheme, host and port) that fails, or an address that was disabled."""
+    """A URL with callbacks that are being retried, were given up or are held back."""
     disabled: bool
     """Nothing is sent there until its callbacks are sent again."""
     lastError: NotRequired[str]
     since: NotRequired[str]
-    """When the first of the failures was."""
+    """When the oldest of these callbacks was created."""
     url: str
 
 
@@ -2084,7 +2085,9 @@ class NewCampaign(TypedDict):
     caps: NotRequired[CampaignCaps]
     """How often one callee is called, by all campaigns of the account together."""
     cdrUrl: NotRequired[str]
-    """Where result callbacks go, instead of the application's URL."""
+    """URL for result callbacks. By default, the application's current `notice_url`. In an update, omit
+    it to keep it, or send an empty string to return to the default.
+    """
     contents: list[CampaignContent]
     """What is said, as of a notice; `{name}` in a `content` stands for the column `name` of the
     list.
@@ -2549,10 +2552,12 @@ class ResendRequest(TypedDict):
     """
     conversationId: NotRequired[str]
     """Only those of this conversation."""
+    failing: NotRequired[bool]
+    """If true, only failing callbacks. With the state `pending`, those that are being retried."""
     since: NotRequired[str]
     """Caused at this time or later (RFC 3339)."""
     state: NotRequired[DeliveryState]
-    """Only those in this state. Absent: those that were given up or held back."""
+    """Only those in this state. By default, all failing callbacks."""
     until: NotRequired[str]
     """Caused before this time (RFC 3339)."""
 
@@ -3081,12 +3086,14 @@ class UploadedDoNotCall(TypedDict):
     """What came of a file."""
     added: int
     """Numbers that are on the list now and were not before."""
+    duplicates: int
+    """Numbers that the file repeats."""
     known: int
     """Numbers that were there."""
     reasons: list[RejectedLine]
-    """The first hundred of them."""
+    """The first 10,000 of them."""
     rejected: int
-    """Lines that are no numbers; a head is one."""
+    """Rows that were not listed, or only in part. A header row counts."""
 
 
 class UploadedList(TypedDict):

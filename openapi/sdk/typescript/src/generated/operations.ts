@@ -1059,6 +1059,8 @@ export class Operations {
       limit?: number;
       /** The `nextCursor` of the page before. */
       cursor?: string;
+      /** If true, only failing callbacks: being retried, given up or held back. */
+      failing?: boolean;
     },
     options?: CallOptions,
   ): Pages<t.CallbackDelivery, t.DeliveryPage> {
@@ -1073,7 +1075,8 @@ export class Operations {
   /**
    * Send a range of callbacks again
    *
-   * Those that were given up or held back and that the conditions pick. Needs the scope
+   * By default, the failing callbacks in the range: being retried, given up or held back. A callback
+   * that inherited its URL goes to the application's current URL. Needs the scope
    * `deliveries:resend`.
    */
   resendCallbackDeliveries(
@@ -2078,8 +2081,8 @@ export class Operations {
   /**
    * Upload numbers not to be called
    *
-   * The body is a CSV file in UTF-8 or GB18030 of at most 16 MiB: a number in the first column, a note in the
-   * second if there is one. Lines that are no numbers are passed over and told. Needs the scope
+   * The body is a CSV, text or .xlsx file of at most 16 MiB. Number columns are found by their headers
+   * or contents. Every phone number is listed, or its row is reported in `reasons`. Needs the scope
    * `notices:send`.
    */
   uploadDoNotCall(

@@ -693,6 +693,7 @@ export interface CallbackDelivery {
 
 /** How callbacks get through; empty for whoever may not read callbacks. */
 export interface CallbackHealth {
+  /** Up to 20 URLs, from the newest 10,000 failing callbacks. */
   failing: FailingReceiver[];
   /** On their way; counted up to 100,000. */
   pending?: number;
@@ -1664,12 +1665,12 @@ export interface FailedConversation {
   to: string;
 }
 
-/** A receiver of callbacks (scheme, host and port) that fails, or an address that was disabled. */
+/** A URL with callbacks that are being retried, were given up or are held back. */
 export interface FailingReceiver {
   /** Nothing is sent there until its callbacks are sent again. */
   disabled: boolean;
   lastError?: string;
-  /** When the first of the failures was. */
+  /** When the oldest of these callbacks was created. */
   since?: string;
   url: string;
 }
@@ -2179,7 +2180,10 @@ export interface NewCampaign {
   callerIds?: CampaignCallerIds;
   /** How often one callee is called, by all campaigns of the account together. */
   caps?: CampaignCaps;
-  /** Where result callbacks go, instead of the application's URL. */
+  /**
+   * URL for result callbacks. By default, the application's current `notice_url`. In an update, omit
+   * it to keep it, or send an empty string to return to the default.
+   */
   cdrUrl?: string;
   /**
    * What is said, as of a notice; `{name}` in a `content` stands for the column `name` of the
@@ -2663,9 +2667,11 @@ export interface ReportHour {
 export interface ResendRequest {
   /** Only those of this conversation. */
   conversationId?: string;
+  /** If true, only failing callbacks. With the state `pending`, those that are being retried. */
+  failing?: boolean;
   /** Caused at this time or later (RFC 3339). */
   since?: string;
-  /** Only those in this state. Absent: those that were given up or held back. */
+  /** Only those in this state. By default, all failing callbacks. */
   state?: DeliveryState;
   /** Caused before this time (RFC 3339). */
   until?: string;
@@ -3239,11 +3245,13 @@ export interface TrunkWritten {
 export interface UploadedDoNotCall {
   /** Numbers that are on the list now and were not before. */
   added: number;
+  /** Numbers that the file repeats. */
+  duplicates: number;
   /** Numbers that were there. */
   known: number;
-  /** The first hundred of them. */
+  /** The first 10,000 of them. */
   reasons: RejectedLine[];
-  /** Lines that are no numbers; a head is one. */
+  /** Rows that were not listed, or only in part. A header row counts. */
   rejected: number;
 }
 

@@ -38,7 +38,8 @@ pub(super) struct NewCampaign {
     /// What result callbacks echo where a row of the list has no `userdata` of its own.
     #[oai(skip_serializing_if_is_none)]
     userdata: Option<String>,
-    /// Where result callbacks go, instead of the application's URL.
+    /// URL for result callbacks. By default, the application's current `notice_url`. In an update, omit
+    /// it to keep it, or send an empty string to return to the default.
     #[oai(skip_serializing_if_is_none)]
     cdr_url: Option<String>,
     /// Where it is told once, as `campaignFinished`, that the campaign is over; absent: nowhere.

@@ -1,0 +1,58 @@
+//! Callbacks that follow their application's URL.
+
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, sea_query::Expr};
+use yunling_domain::{AccountId, Micros};
+
+use crate::entity::delivery::{Column, Entity};
+use crate::{StoreError, endpoints};
+
+/// The field of an application that a callback inherited its URL from.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum UrlSource {
+    /// `notice_url`
+    Notice,
+    /// `status_url`
+    Status,
+    /// `cdr_url`
+    Cdr,
+    /// `recording_url`
+    Recording,
+}
+
+impl UrlSource {
+    pub(super) const fn as_str(self) -> &'static str {
+        match self {
+            Self::Notice => "notice_url",
+            Self::Status => "status_url",
+            Self::Cdr => "cdr_url",
+            Self::Recording => "recording_url",
+        }
+    }
+
+    pub(super) fn parse(text: &str) -> Option<Self> {
+        let all = [Self::Notice, Self::Status, Self::Cdr, Self::Recording];
+        all.into_iter().find(|source| source.as_str() == text)
+    }
+}
+
+/// Changes a delivery's URL. Returns the ID of its new endpoint.
+///
+/// # Errors
+/// Those of a write.
+pub async fn set_url(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &str,
+    url: &str,
+    now: Micros,
+) -> Result<i64, StoreError> {
+    let (endpoint_id, _) = endpoints::place(tx, account, url, now).await?;
+    Entity::update_many()
+        .col_expr(Column::Url, Expr::value(url))
+        .col_expr(Column::EndpointId, Expr::value(endpoint_id))
+        .filter(Column::Id.eq(id))
+        .filter(Column::Account.eq(account.as_str()))
+        .exec(tx)
+        .await?;
+    Ok(endpoint_id)
+}

@@ -1,0 +1,95 @@
+//! Callbacks are recovered after an application's wrong URL is corrected.
+
+#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use crate::support::customer::{Answer, Customer};
+use crate::support::tenant::APPID;
+use crate::support::world::{Plan, World};
+use crate::support::{PATIENCE, campaign, deliveries};
+
+/// The carrier rejects it at once.
+const NUMBER: &str = "13800000013";
+
+async fn set_notice_url(world: &World, url: &str) {
+    let path = format!("/api/v1/applications/{APPID}");
+    let mut document = world.api.get(&path).await.body["document"].take();
+    document["notice_url"] = json!(url);
+    assert_eq!(world.api.send(Method::PUT, &path, Some(&document)).await.status, 200);
+}
+
+/// Places a notice, and returns its callback after the first attempt.
+async fn attempted(world: &World, fields: Value) -> Value {
+    let request = world.api.notice(NUMBER, &fields).await.request_id;
+    deliveries::wait_for(&world.api, &request, "attempt", PATIENCE, |one| one["tries"] != 0).await
+}
+
+async fn delivered(world: &World, delivery: &Value) -> Value {
+    let body: Value = serde_json::from_str(delivery["body"].as_str().unwrap()).unwrap();
+    let request = body["requestid"].as_str().unwrap();
+    deliveries::wait_for(&world.api, request, "success", PATIENCE, |one| {
+        one["state"] == "delivered"
+    })
+    .await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_inherited_url_follows_the_application_and_an_explicit_one_stays() {
+    let world = World::usual().await;
+    let (wrong, right) = (&world.customer, Customer::start().await);
+    wrong.answer(Answer::RetryAfter(503, 600));
+    let (resent, pushed) = (attempted(&world, json!({})).await, attempted(&world, json!({})).await);
+    let explicit = attempted(&world, json!({ "cdrUrl": wrong.url("/cdr") })).await;
+    wrong.answer(Answer::Status(404));
+    let retried = attempted(&world, json!({})).await;
+
+    set_notice_url(&world, &right.url("/right")).await;
+    wrong.answer(Answer::Status(200));
+    deliveries::resend(&world.api, &resent).await;
+    deliveries::resend(&world.api, &explicit).await;
+    let push = format!("/api/v1/cdrs/{}/push", pushed["conversationId"].as_str().unwrap());
+    assert!(world.api.send(Method::POST, &push, None).await.status < 300);
+    for delivery in [&resent, &pushed, &retried] {
+        assert_eq!(delivered(&world, delivery).await["url"], right.url("/right"));
+        let received = right.callbacks();
+        received.iter().find(|callback| callback.id() == delivery["id"]).unwrap().verify().unwrap();
+    }
+    assert_eq!(delivered(&world, &explicit).await["url"], wrong.url("/cdr"));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_alert_the_list_and_bulk_resend_cover_the_same_callbacks() {
+    let world = World::usual().await;
+    let alert =
+        async || world.api.get("/api/v1/overview").await.body["callbacks"]["failing"].take();
+    world.customer.answer(Answer::RetryAfter(503, 600));
+    let retrying = attempted(&world, json!({})).await;
+    world.customer.answer(Answer::Status(200));
+    attempted(&world, json!({ "cdrUrl": world.customer.url("/healthy") })).await;
+
+    let failing = alert().await;
+    assert_eq!((&failing[0]["url"], &failing[1]), (&retrying["url"], &Value::Null));
+    assert!(failing[0]["lastError"].as_str().unwrap().contains("503"), "{failing}");
+    let listed =
+        &world.api.get("/api/v1/callback-deliveries?failing=true").await.body["deliveries"];
+    assert_eq!((&listed[0]["id"], &listed[1]), (&retrying["id"], &Value::Null));
+
+    set_notice_url(&world, &world.customer.url("/right")).await;
+    let range = json!({ "since": "2020-01-01T00:00:00Z" });
+    let reply =
+        world.api.send(Method::POST, "/api/v1/callback-deliveries/resend", Some(&range)).await;
+    assert_eq!(reply.body["resent"], 1);
+    assert_eq!(delivered(&world, &retrying).await["url"], world.customer.url("/right"));
+    assert_eq!(alert().await, json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_draft_campaign_posts_to_the_current_url() {
+    let world = World::start(Plan { settings: campaign::always(), ..Plan::default() }).await;
+    let id = campaign::make(&world.api, &[NUMBER.to_owned()], &json!({})).await;
+    set_notice_url(&world, &world.customer.url("/right")).await;
+    campaign::change(&world.api, &id, "start").await;
+    assert_eq!(world.customer.wait_for_result(&id).await.path, "/right");
+}

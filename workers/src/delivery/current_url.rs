@@ -1,0 +1,26 @@
+//! Points a callback that inherited its URL at the application's current one.
+
+use yunling_app::{App, callback_urls};
+use yunling_store::deliveries::{self, Delivery};
+use yunling_store::{Lane, StoreError};
+
+/// Updates the row and `delivery`. If the application has no such URL any more, the old one stays.
+pub(super) async fn follow(app: &App, delivery: &mut Delivery) -> Result<(), StoreError> {
+    let directory = app.directory();
+    let current = delivery.caused.url_source.and_then(|source| {
+        let application = directory.application(&delivery.account, &delivery.caused.application)?;
+        callback_urls::of_application(application, source)
+    });
+    let Some(current) = current.filter(|url| *url != delivery.caused.url) else { return Ok(()) };
+    let (account, id) = (delivery.account.clone(), delivery.caused.id.clone());
+    let (url, now) = (current.to_owned(), app.clock().now());
+    delivery.endpoint_id = app
+        .store()
+        .writer()
+        .write_patiently(Lane::Record, move |tx| {
+            Box::pin(async move { deliveries::set_url(tx, &account, &id, &url, now).await })
+        })
+        .await?;
+    current.clone_into(&mut delivery.caused.url);
+    Ok(())
+}
