@@ -185,13 +185,14 @@ pub async fn hold_queued(
     node: NodeNumber,
     taken_at: Micros,
 ) -> Result<u64, StoreError> {
-    let held = Entity::update_many()
+    Ok(hold_queued_query(node, taken_at).exec(tx).await?.rows_affected)
+}
+
+pub(crate) fn hold_queued_query(node: NodeNumber, taken_at: Micros) -> sea_orm::UpdateMany<Entity> {
+    Entity::update_many()
         .col_expr(Column::State, Expr::value(AttemptState::Invited as i16))
         .col_expr(Column::Node, Expr::value(node.to_string()))
         .col_expr(Column::LeaseUntil, Expr::value(taken_at.0))
         .col_expr(Column::InvitedAt, Expr::col(Column::InvitedAt).if_null(taken_at.0))
         .filter(Column::State.is_in([AttemptState::Queued as i16, AttemptState::Claimed as i16]))
-        .exec(tx)
-        .await?;
-    Ok(held.rows_affected)
 }

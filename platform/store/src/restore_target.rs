@@ -2,20 +2,34 @@
 //! of any release, or half of one.
 use std::str::FromStr;
 
-use sqlx::{
-    AssertSqlSafe, ConnectOptions, Connection, Executor, PgConnection, postgres::PgConnectOptions,
-};
-use yunling_domain::Micros;
+use sea_orm::{DbBackend, QueryTrait};
+use sqlx::{ConnectOptions, Connection, PgConnection, postgres::PgConnectOptions};
+use yunling_domain::{Micros, NodeNumber};
 
-use crate::StoreError;
+use crate::{StoreError, backup};
 
-/// The schemas that this product makes tables in; the job library has its own.
-const SCHEMAS: [&str; 2] = ["public", "apalis"];
+/// The job library's schema. Everything in it is Yunling's.
+pub const JOB_SCHEMA: &str = "apalis";
+
+/// Yunling's other tables. A restore touches nothing else in their schema.
+#[rustfmt::skip]
+pub const TABLES: &[&str] = &[
+    "api_request", "attempt", "audit", "batch", "batch_number", "batch_result", "call",
+    "call_count", "call_tally", "campaign", "campaign_call", "campaign_line", "campaign_number",
+    "campaign_rejected", "cdr_export", "cdr_export_schedule", "click", "conversation", "credential",
+    "delivery", "delivery_attempt", "do_not_call", "endpoint", "id_mark", "idempotency",
+    "invitation", "job_failure", "job_figure", "job_run", "letter", "media_blob", "meta",
+    "node_lease", "recording", "request", "resource", "seaql_migrations", "session", "signing_key",
+    "sip_trace", "talk", "trace_context", "trunk_state", "user_fact",
+];
+
+/// The comment on each of [`TABLES`], by which a restore recognises those of a later release.
+pub(crate) const TABLE_COMMENT: &str = "Managed by Yunling";
 
 /// What is there.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Occupancy {
-    /// Whether any table is.
+    /// Whether any of Yunling's tables exists.
     pub has_tables: bool,
     /// The numbers of the nodes whose lease holds.
     pub live_nodes: Vec<String>,
@@ -36,9 +50,11 @@ pub async fn look(url: &str, now: Micros) -> Result<Occupancy, StoreError> {
 
 async fn occupancy(connection: &mut PgConnection, now: Micros) -> Result<Occupancy, sqlx::Error> {
     let tables: Vec<String> = sqlx::query_scalar(
-        "SELECT table_name::text FROM information_schema.tables WHERE table_schema = ANY($1)",
+        "SELECT table_name::text FROM information_schema.tables \
+         WHERE table_schema = $1 OR (table_schema = current_schema() AND table_name = ANY($2))",
     )
-    .bind(SCHEMAS.map(str::to_owned).to_vec())
+    .bind(JOB_SCHEMA)
+    .bind(TABLES)
     .fetch_all(&mut *connection)
     .await?;
     let live_nodes = if tables.iter().any(|table| table == "node_lease") {
@@ -52,19 +68,32 @@ async fn occupancy(connection: &mut PgConnection, now: Micros) -> Result<Occupan
     Ok(Occupancy { has_tables: !tables.is_empty(), live_nodes })
 }
 
-/// Drops everything that a release of this product may have made there, of whatever schema it is.
-///
-/// # Errors
-/// As [`look`]; a user who does not own the database may not.
-pub async fn clear(url: &str) -> Result<(), StoreError> {
-    let mut connection = connect(url).await?;
-    let mut statements = SCHEMAS.map(|schema| format!("DROP SCHEMA IF EXISTS {schema} CASCADE"));
-    statements.reverse();
-    let all = format!("BEGIN; {}; CREATE SCHEMA public; COMMIT", statements.join("; "));
-    let cleared = connection.execute(AssertSqlSafe(all)).await;
-    let closed = connection.close().await;
-    cleared.map_err(|error| StoreError::from_sqlx(&error))?;
-    closed.map_err(|error| StoreError::from_sqlx(&error))
+/// SQL that drops Yunling's objects. It fails if another object, such as a view, depends on a table.
+pub fn clear_sql() -> String {
+    let tables = TABLES.join(",");
+    format!(
+        "DO $$ DECLARE ours text; BEGIN \
+           SELECT string_agg(c.oid::regclass::text, ', ') INTO ours \
+           FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace \
+           WHERE c.relkind = 'r' AND n.nspname = current_schema() \
+           AND (c.relname = ANY('{{{tables}}}') OR obj_description(c.oid, 'pg_class') = '{TABLE_COMMENT}'); \
+           IF ours IS NOT NULL THEN EXECUTE 'DROP TABLE ' || ours; END IF; \
+         END $$; \
+         DROP SCHEMA IF EXISTS {JOB_SCHEMA} CASCADE;"
+    )
+}
+
+/// SQL to run after loading a dump: it forgets the nodes' leases and, with `hold`, does what
+/// [`backup::hold_queued`] does. Its last row is `held|N`.
+pub fn settle_sql(hold: Option<(NodeNumber, Micros)>) -> String {
+    let held = match hold {
+        Some((node, taken_at)) => {
+            let update = backup::hold_queued_query(node, taken_at).build(DbBackend::Postgres);
+            format!("WITH held AS ({update} RETURNING 1) SELECT 'held', COUNT(*) FROM held")
+        }
+        None => "SELECT 'held', 0".to_owned(),
+    };
+    format!("RESET search_path; DELETE FROM node_lease; {held};")
 }
 
 async fn connect(url: &str) -> Result<PgConnection, StoreError> {

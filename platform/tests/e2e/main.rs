@@ -25,6 +25,7 @@ mod faults;
 mod media_library;
 mod otlp_traces;
 mod postgres_survival;
+mod restore;
 mod sip_traces;
 mod sipp_click;
 mod support;

@@ -8,8 +8,10 @@
 //! ```
 
 mod archive;
+mod dump_contents;
 mod error;
 mod files;
+mod load;
 mod manifest;
 mod place;
 mod restore;

@@ -7,17 +7,19 @@ use std::path::{Path, PathBuf};
 use super::BackupError;
 use super::files::BEFORE_RESTORE;
 
-/// Moves files and folders into place, one rename each.
+/// Moves files and folders into place, one rename each. Dropping it unfinished undoes the moves.
 pub(super) struct Mover {
     /// Tells this restore from others.
     stamp: i64,
     /// Folders that hold what was replaced.
     aside: Vec<PathBuf>,
+    /// Each move so far: from, to.
+    moved: Vec<(PathBuf, PathBuf)>,
 }
 
 impl Mover {
     pub(super) fn new(stamp: i64) -> Self {
-        Self { stamp, aside: Vec::new() }
+        Self { stamp, aside: Vec::new(), moved: Vec::new() }
     }
 
     /// Puts `from` at `to`.
@@ -29,7 +31,9 @@ impl Mover {
         match fs::rename(from, to) {
             Err(error) if error.kind() == io::ErrorKind::CrossesDevices => across(from, to),
             other => other.map_err(BackupError::io("cannot put into place", to)),
-        }
+        }?;
+        self.moved.push((from.to_owned(), to.to_owned()));
+        Ok(())
     }
 
     /// Keeps what is at `path`, if anything, in a folder beside it.
@@ -42,14 +46,28 @@ impl Mover {
         fs::create_dir_all(&folder).map_err(BackupError::io("cannot make", &folder))?;
         let to = folder.join(path.file_name().unwrap_or_default());
         fs::rename(path, &to).map_err(BackupError::io("cannot set aside", path))?;
+        self.moved.push((path.to_owned(), to));
         if !self.aside.contains(&folder) {
             self.aside.push(folder);
         }
         Ok(())
     }
 
-    pub(super) fn finish(self) -> Vec<PathBuf> {
-        self.aside
+    pub(super) fn finish(mut self) -> Vec<PathBuf> {
+        self.moved.clear();
+        std::mem::take(&mut self.aside)
+    }
+}
+
+impl Drop for Mover {
+    fn drop(&mut self) {
+        // Best effort: a file that cannot be moved back stays in its folder, which is then kept.
+        for (from, to) in self.moved.iter().rev() {
+            let _ = fs::rename(to, from);
+        }
+        for folder in &self.aside {
+            let _ = fs::remove_dir(folder);
+        }
     }
 }
 

@@ -9,8 +9,8 @@ use yunling_store::{Lane, OpenOptions, SchemaState, Store, backup, lease, restor
 
 use super::archive;
 use super::files::RESTORING;
+use super::load::Load;
 use super::place::Mover;
-use super::server;
 use super::{BackupError, DatabaseKind, Manifest, Progress};
 use crate::config::Settings;
 use crate::secrets::Keyring;
@@ -53,7 +53,7 @@ pub struct Restored {
 /// Restores an archive.
 ///
 /// # Errors
-/// [`BackupError`]. Before the last step nothing was replaced.
+/// [`BackupError`]. The database and the files are then as they were.
 pub async fn restore(
     settings: &Settings,
     wanted: Restore,
@@ -92,12 +92,15 @@ pub async fn restore(
         refuse_existing_database(url, target.as_deref(), wanted.now).await?;
     }
     let copy = stage.path().join(configured.entry());
-    let held = match &target {
+    let damaged = |_| BackupError::Damaged(format!("its node is {:?}", manifest.node));
+    let node: NodeNumber = manifest.node.parse().map_err(damaged)?;
+    let hold = (wanted.queued == Queued::Hold).then_some((node, Micros(manifest.taken_at)));
+    let (held, load) = match &target {
         Some(_) => {
             backup::check_sqlite(&copy).await?;
-            let held = settle(&format!("sqlite://{}", copy.display()), &manifest, &wanted).await?;
+            let held = settle(&format!("sqlite://{}", copy.display()), hold).await?;
             backup::fold_log(&copy).await?;
-            held
+            (held, None)
         }
         None => {
             progress("restoring the database");
@@ -105,11 +108,8 @@ pub async fn restore(
             if !there.live_nodes.is_empty() {
                 return Err(BackupError::NodesRun(there.live_nodes));
             }
-            if there.has_tables {
-                restore_target::clear(url).await?;
-            }
-            server::load(url, &copy).await?;
-            settle(url, &manifest, &wanted).await?
+            let load = Load::begin(url, &copy, hold).await?;
+            (load.held, Some(load))
         }
     };
     progress("putting it into place");
@@ -123,6 +123,13 @@ pub async fn restore(
         }
         mover.put(&copy, target)?;
     }
+    if let Some(load) = load {
+        load.commit().await?;
+        // The restore is complete, and a failed migration changes nothing.
+        if let Err(error) = Store::migrate(url, None).await {
+            progress(&format!("restored, but not migrated ({error}): run `yunling migrate`"));
+        }
+    }
     // The other secrets are made anew where they are missing.
     let key = settings.data_dir.join(Keyring::FILE_NAME);
     let key_is_missing = !key.exists();
@@ -130,19 +137,16 @@ pub async fn restore(
 }
 
 /// Brings the restored database up to date, and keeps it from ringing anybody a second time.
-async fn settle(url: &str, manifest: &Manifest, wanted: &Restore) -> Result<u64, BackupError> {
+async fn settle(url: &str, hold: Option<(NodeNumber, Micros)>) -> Result<u64, BackupError> {
     let store = Store::open(url, OpenOptions::default()).await?;
-    let damaged = |_| BackupError::Damaged(format!("its node is {:?}", manifest.node));
-    let node: NodeNumber = manifest.node.parse().map_err(damaged)?;
-    let (taken_at, queued) = (Micros(manifest.taken_at), wanted.queued);
     let held = store
         .writer()
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
                 lease::forget_all(tx).await?;
-                match queued {
-                    Queued::Hold => backup::hold_queued(tx, node, taken_at).await,
-                    Queued::Dial => Ok(0),
+                match hold {
+                    Some((node, taken_at)) => backup::hold_queued(tx, node, taken_at).await,
+                    None => Ok(0),
                 }
             })
         })
@@ -177,7 +181,7 @@ async fn refuse_existing_database(
         None if !restore_target::look(url, now).await?.has_tables => Ok(()),
         None => Err(BackupError::Exists(
             "a database with tables".to_owned(),
-            "restore into an empty one, or add --force (its tables are dropped)",
+            "restore into an empty one, or add --force (Yunling's tables are replaced)",
         )),
     }
 }

@@ -8,13 +8,13 @@ use url::Url;
 use super::BackupError;
 
 /// The address of a database, and apart from it the password: arguments can be read by everybody.
-struct Address {
-    url: String,
+pub(super) struct Address {
+    pub(super) url: String,
     password: Option<String>,
 }
 
 impl Address {
-    fn of(url: &str) -> Self {
+    pub(super) fn of(url: &str) -> Self {
         let Ok(mut parsed) = Url::parse(url) else {
             return Self { url: url.to_owned(), password: None };
         };
@@ -24,7 +24,7 @@ impl Address {
         Self { url: parsed.to_string(), password }
     }
 
-    fn command(&self, program: &str) -> Command {
+    pub(super) fn command(&self, program: &str) -> Command {
         let mut command = Command::new(program);
         if let Some(password) = &self.password {
             command.env("PGPASSWORD", password);
@@ -53,40 +53,33 @@ pub(super) async fn dump(url: &str, to: &Path) -> Result<(), BackupError> {
          the database, and `tar -cf yunling-data.tar DATA_DIR` for the files",
         address.url
     );
-    run("pg_dump", command, &by_hand).await
+    run("pg_dump", command, &by_hand).await.map(drop)
 }
 
-/// Restores a dump into an empty database, in one transaction: all of it or nothing.
-pub(super) async fn load(url: &str, from: &Path) -> Result<(), BackupError> {
-    let address = Address::of(url);
-    let mut command = address.command("pg_restore");
-    command.args(["--no-owner", "--no-privileges", "--single-transaction", "--exit-on-error"]);
-    command.arg("--dbname").arg(&address.url).arg(from);
-    let by_hand = format!(
-        "tar -xf ARCHIVE database/yunling.pgdump && pg_restore --no-owner --no-privileges \
-         --single-transaction --dbname='{}' database/yunling.pgdump`",
-        address.url
-    );
-    run("pg_restore", command, &by_hand).await
-}
-
-async fn run(
+/// Runs a client program to its end, and returns its standard output.
+pub(super) async fn run(
     program: &'static str,
     mut command: Command,
     by_hand: &str,
-) -> Result<(), BackupError> {
-    let failed = |said: String| BackupError::Tool { program, said };
-    let output = command.output().await.map_err(|error| {
-        failed(format!(
-            "cannot be started ({error}): install PostgreSQL's client programs of the server's \
-             version (Debian: postgresql-client), or do it by hand: `{by_hand}"
-        ))
-    })?;
+) -> Result<Vec<u8>, BackupError> {
+    let output = command.output().await.map_err(|error| not_started(program, &error, by_hand))?;
     if output.status.success() {
-        return Ok(());
+        return Ok(output.stdout);
     }
     let said = String::from_utf8_lossy(&output.stderr);
-    Err(failed(format!("{}: {}", output.status, said.trim())))
+    Err(BackupError::Tool { program, said: format!("{}: {}", output.status, said.trim()) })
+}
+
+pub(super) fn not_started(
+    program: &'static str,
+    error: &std::io::Error,
+    by_hand: &str,
+) -> BackupError {
+    let said = format!(
+        "cannot be started ({error}): install PostgreSQL's client programs of the server's \
+         version (Debian: postgresql-client), or do it by hand: `{by_hand}"
+    );
+    BackupError::Tool { program, said }
 }
 
 #[cfg(test)]

@@ -4,6 +4,7 @@ use sea_orm::{
 };
 use sea_orm_migration::{MigrationTrait, MigratorTrait, SchemaManager};
 
+use crate::restore_target::{TABLE_COMMENT, TABLES};
 use crate::{StoreError, backend};
 
 mod m20261124_000001_foundation;
@@ -127,8 +128,12 @@ pub(crate) async fn run(connection: &DatabaseConnection) -> Result<(), StoreErro
     lock(&tx).await?;
     Migrator::install(&tx).await?;
     let applied = Migrator::get_migration_models(&tx).await?;
-    SchemaState::of_history(applied.into_iter().map(|row| row.version).collect())?;
+    let before = SchemaState::of_history(applied.into_iter().map(|row| row.version).collect())?;
     Migrator::up(&tx, None).await?;
+    if !before.pending.is_empty() && tx.get_database_backend() == DbBackend::Postgres {
+        let comment = |table| format!("COMMENT ON TABLE \"{table}\" IS '{TABLE_COMMENT}';");
+        tx.execute_unprepared(&TABLES.iter().map(comment).collect::<String>()).await?;
+    }
     tx.commit().await?;
     Ok(())
 }

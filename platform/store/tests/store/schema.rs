@@ -201,3 +201,13 @@ async fn a_copy_of_a_database_in_use_is_consistent() {
     assert!((50..=before).contains(&rows), "{rows} of {before}");
     assert_eq!(number(&copied, "SELECT MAX(n) FROM pair").await, rows - 1, "no row is missing");
 }
+
+#[tokio::test]
+async fn a_restore_knows_every_table() {
+    let database = TestDatabase::sqlite(OpenOptions::default()).await;
+    let sql = "SELECT name FROM sqlite_schema \
+               WHERE type = 'table' AND name NOT LIKE 'sqlite%' ORDER BY name";
+    let pool = database.store.sqlite_pool().unwrap();
+    let tables: Vec<String> = sqlx::query_scalar(sql).fetch_all(&pool).await.unwrap();
+    assert_eq!(tables, yunling_store::restore_target::TABLES);
+}

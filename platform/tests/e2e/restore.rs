@@ -1,0 +1,156 @@
+//! `restore --force` on PostgreSQL, by a role that owns the database and is not a superuser.
+
+#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+
+use std::os::unix::fs::PermissionsExt;
+use std::process::Command;
+
+use serde_json::json;
+
+use crate::support::command::{Said, run, run_with};
+use crate::support::postgres::{self, Server};
+use crate::support::world::{Plan, World};
+
+/// A stopped node whose database and files have changed since its backup.
+struct Stopped {
+    world: World,
+    admin_url: String,
+    server: Server,
+}
+
+fn psql(url: &str, sql: &str) -> String {
+    let output = Command::new("psql").args(["-XqAt", "-d", url, "-c", sql]).output().unwrap();
+    assert!(output.status.success(), "{sql}: {output:?}");
+    String::from_utf8_lossy(&output.stdout).trim().to_owned()
+}
+
+/// A database with an administrator's extensions and table: the administrator's URL and the owner's.
+async fn shared_database(server: &Server, role: &str) -> (String, String) {
+    let url = server.database().await;
+    let name = url.rsplit('/').next().unwrap();
+    let sql = format!(
+        "CREATE ROLE {role} LOGIN; ALTER DATABASE {name} OWNER TO {role}; \
+         CREATE EXTENSION pg_stat_statements; CREATE EXTENSION hstore; \
+         CREATE TABLE crm (id serial PRIMARY KEY, tags hstore); CREATE INDEX ON crm USING gin (tags); \
+         GRANT SELECT ON crm, crm_id_seq TO {role}"
+    );
+    psql(&url, &sql);
+    (url.clone(), url.replace("postgres@", &format!("{role}@")))
+}
+
+impl Stopped {
+    async fn new() -> Self {
+        let server = Server::start().await;
+        let (admin_url, url) = shared_database(&server, "first").await;
+        let settings = json!({ "database": { "url": url } });
+        let mut world = World::start(Plan { settings, ..Plan::default() }).await;
+        assert!(world.node.terminate().await.success());
+        let stopped = Self { world, admin_url, server };
+        std::fs::create_dir_all(stopped.path("data/recordings")).unwrap();
+        stopped.mark("1");
+        let (config, archive) = (stopped.path("yunling.yaml"), stopped.path("backup.tar"));
+        let said = run(&["backup", "--config", &config, "--to", &archive]).await;
+        assert!(said.success, "{said:?}");
+        stopped.mark("2");
+        stopped
+    }
+
+    fn path(&self, name: &str) -> String {
+        self.world.node.folder().join(name).display().to_string()
+    }
+
+    /// Writes a value into a file, one of Yunling's tables and the administrator's.
+    fn mark(&self, value: &str) {
+        std::fs::write(self.path("data/recordings/mark"), value).unwrap();
+        psql(
+            &self.admin_url,
+            &format!("UPDATE audit SET who = '{value}'; INSERT INTO crm VALUES ({value})"),
+        );
+    }
+
+    fn marks(&self) -> [String; 3] {
+        [
+            std::fs::read_to_string(self.path("data/recordings/mark")).unwrap(),
+            psql(&self.admin_url, "SELECT MAX(who) FROM audit"),
+            psql(&self.admin_url, "SELECT MAX(id) FROM crm"),
+        ]
+    }
+
+    /// Every definition in the database, and the positions of the sequences.
+    fn schema(&self) -> String {
+        let dump =
+            Command::new("pg_dump").args(["--inserts", "-d", &self.admin_url]).output().unwrap();
+        assert!(dump.status.success(), "{dump:?}");
+        let text = String::from_utf8_lossy(&dump.stdout);
+        let lines =
+            text.lines().filter(|line| !line.starts_with('\\') && !line.starts_with("INSERT"));
+        // The server prints a restored CHECK or index condition with other parentheses.
+        lines.collect::<Vec<_>>().join("\n").replace(['(', ')'], "")
+    }
+
+    /// Restores with one client program wrapped in a script, or missing if the script is empty.
+    async fn restore(&self, program: &str, script: &str) -> Said {
+        let bin = tempfile::tempdir().unwrap();
+        for name in ["psql", "pg_restore"] {
+            let script = if name == program { script } else { "exec REAL" };
+            if !script.is_empty() {
+                let real = format!("{} \"$@\"", postgres::find(name).display());
+                let text =
+                    format!("#!/bin/sh\nPATH=/usr/bin:/bin\n{}", script.replace("REAL", &real));
+                std::fs::write(bin.path().join(name), text).unwrap();
+                std::fs::set_permissions(bin.path().join(name), PermissionsExt::from_mode(0o755))
+                    .unwrap();
+            }
+        }
+        let (config, archive) = (self.path("yunling.yaml"), self.path("backup.tar"));
+        let arguments = ["restore", "--force", "--config", &config, "--from", &archive];
+        run_with(&arguments, &[("PATH", bin.path().to_str().unwrap())]).await
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_failed_restore_changes_nothing() {
+    let stopped = Stopped::new().await;
+    let schema = stopped.schema();
+    let cases = [
+        ("pg_restore", "", "pg_restore: cannot be started"),
+        ("psql", "", "psql: cannot be started"),
+        ("pg_restore", "echo unsupported version >&2; exit 1", "unsupported version"),
+        ("pg_restore", "REAL | sed '/^COPY public.audit/q1'", "pg_restore: exit status: 1"),
+        ("pg_restore", "REAL | sed 's/^CREATE INDEX/CREATE NONSENSE/'", "NONSENSE"),
+        // The files have been replaced by then.
+        ("psql", "sed -u 's|^COMMIT;|SELECT 1/0;|' | REAL", "division by zero"),
+    ];
+    for (program, script, cause) in cases {
+        let said = stopped.restore(program, script).await;
+        assert!(!said.success && said.stderr.contains(cause), "{script}: {said:?}");
+        assert_eq!(stopped.marks(), ["2", "2", "2"], "{program}: {script}");
+        assert_eq!(stopped.schema(), schema, "{program}: {script}");
+    }
+    psql(&stopped.admin_url, "CREATE VIEW monthly_report AS SELECT * FROM call");
+    let said = stopped.restore("", "").await;
+    assert!(!said.success && said.stderr.contains("monthly_report"), "{said:?}");
+    assert_eq!(stopped.marks(), ["2", "2", "2"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_restore_replaces_only_our_own_objects() {
+    let mut stopped = Stopped::new().await;
+    let schema = stopped.schema();
+    let of_a_later_release = "SET ROLE first; CREATE TABLE later (id text REFERENCES request); \
+                              COMMENT ON TABLE later IS 'Managed by Yunling'";
+    psql(&stopped.admin_url, of_a_later_release);
+    let newer_client = "REAL | sed '/^SET lock_timeout/a SET transaction_timeout = 0;'";
+    let said = stopped.restore("pg_restore", newer_client).await;
+    assert!(said.success, "{said:?}");
+    assert_eq!(stopped.marks(), ["1", "1", "2"]);
+    assert_eq!(stopped.schema(), schema);
+
+    let (_, url) = shared_database(&stopped.server, "second").await;
+    stopped.world.node.change_settings(&json!({ "database": { "url": url } }));
+    let said = stopped.restore("", "").await;
+    assert!(said.success, "{said:?}");
+    stopped.world.node.restart().await;
+    let call = stopped.world.api.notice("13800000013", &json!({})).await;
+    stopped.world.customer.wait_for_result(&call.request_id).await;
+}
