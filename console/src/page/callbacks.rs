@@ -20,7 +20,8 @@ pub fn page() -> AnyView {
         let request = list_callback_deliveries().with("limit", "50").with("cursor", &cursor());
         let choice = asked("state");
         let (state, failing) = state_filter(&choice);
-        let request = request.with("state", state).with("failing", if failing { "true" } else { "" });
+        let request =
+            request.with("state", state).with("failing", if failing { "true" } else { "" });
         request.with_asked(&["conversationId"]).with_instants(&["since", "until"])
     });
     let open = RwSignal::new(false);
@@ -130,7 +131,8 @@ fn range(open: RwSignal<bool>, found: Load<DeliveryPage>) -> AnyView {
             conversation_id: None,
             failing: Some(failing),
             // Failing callbacks of any age, as in the list. Other states need a start time.
-            since: time::of_field(&values.text("since")).or(failing.then(|| "1970-01-01T00:00:00Z".to_owned())),
+            since: time::of_field(&values.text("since"))
+                .or(failing.then(|| "1970-01-01T00:00:00Z".to_owned())),
             state: DeliveryState::ALL.iter().copied().find(|one| one.as_str() == state),
             until: time::of_field(&values.text("until")),
         };

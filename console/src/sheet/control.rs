@@ -182,12 +182,7 @@ fn select(
 }
 
 /// Names another resource: one chooses among those that there are. Who may not list them types.
-fn reference(
-    sheet: Sheet,
-    at: &str,
-    collection: &'static str,
-    required: bool,
-) -> AnyView {
+fn reference(sheet: Sheet, at: &str, collection: &'static str, required: bool) -> AnyView {
     let (at, others) = (at.to_owned(), sheet.others(collection));
     (move || {
         // What was chosen while the list was on its way stays chosen.

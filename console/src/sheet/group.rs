@@ -198,7 +198,8 @@ fn map(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
         let others = keys.iter().filter(|other| *other != key);
         let taken = others.map(|other| pure::row_name(other).to_owned()).collect();
         let key = pure::row_name(key);
-        let named = super::control::key(sheet, key.to_owned(), taken, key_how, t("名称", "Name"), rename);
+        let named =
+            super::control::key(sheet, key.to_owned(), taken, key_how, t("名称", "Name"), rename);
         let inside = if is_part {
             view! { <div class="fields">{fields(sheet, name, found, &at)}</div> }.into_any()
         } else {
@@ -218,7 +219,9 @@ fn map(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
             if document.pointer(&at).is_none_or(Value::is_null) {
                 pure::put(document, &at, Some(json!({})));
             }
-            if let Some(Value::Object(rows)) = document.pointer_mut(&at) { pure::push_row(rows, "", blank.clone()); }
+            if let Some(Value::Object(rows)) = document.pointer_mut(&at) {
+                pure::push_row(rows, "", blank.clone());
+            }
         });
     };
     if is_empty {

@@ -86,10 +86,15 @@ async fn the_alert_the_list_and_bulk_resend_cover_the_same_callbacks() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_draft_campaign_posts_to_the_current_url() {
+async fn a_draft_campaign_and_its_copy_post_to_the_current_url() {
     let world = World::start(Plan { settings: campaign::always(), ..Plan::default() }).await;
     let id = campaign::make(&world.api, &[NUMBER.to_owned()], &json!({})).await;
+    let definition =
+        world.api.get(&format!("/api/v1/campaigns/{id}")).await.body["definition"].take();
+    let copy = campaign::make(&world.api, &["13800000113".to_owned()], &definition).await;
     set_notice_url(&world, &world.customer.url("/right")).await;
-    campaign::change(&world.api, &id, "start").await;
-    assert_eq!(world.customer.wait_for_result(&id).await.path, "/right");
+    for id in [id, copy] {
+        campaign::change(&world.api, &id, "start").await;
+        assert_eq!(world.customer.wait_for_result(&id).await.path, "/right");
+    }
 }

@@ -9,13 +9,21 @@ use crate::part::{Load, Work, form, nothing, toast};
 use crate::sheet::{self, Sheet};
 
 /// What a campaign keeps.
-const KEPT: &str =
-    "appid contents lang times finishkey repeatkey finishvoice userdata finishedUrl cron";
+const KEPT: &str = "appid contents lang times finishkey repeatkey finishvoice userdata finishedUrl cron inheritedCdrUrl";
+
+/// A campaign's definition for a form, in which an inherited URL is left empty.
+pub fn editable(campaign: &Campaign) -> serde_json::Value {
+    let mut definition = campaign.definition.clone();
+    if definition.inherited_cdr_url.take().is_some() {
+        definition.cdr_url = None;
+    }
+    serde_json::to_value(&definition).unwrap_or_default()
+}
 
 pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
     // Untracked: its counts are read again and again, and what is being written must stay.
     let Some(now) = campaign.get_untracked() else { return nothing() };
-    let definition = serde_json::to_value(&now.definition).unwrap_or_default();
+    let definition = editable(&now);
     sheet::described(move |description| {
         let (work, id) = (Work::new(), id.clone());
         let sheet = Sheet::new(work, description, definition.clone(), KEPT, false);

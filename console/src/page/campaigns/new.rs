@@ -25,7 +25,7 @@ pub fn page() -> AnyView {
         {sheet::described(move |description| match earlier {
             None => fill(description, json!({ "contents": [{}] })),
             Some(earlier) => earlier.show(move |earlier| {
-                let mut definition = serde_json::to_value(&earlier.definition).unwrap_or_default();
+                let mut definition = super::change::editable(&earlier);
                 // Its time is over.
                 for instant in ["startsAt", "endsAt"] {
                     definition[instant] = Value::Null;
@@ -42,7 +42,7 @@ fn fill(description: Arc<Description>, mut definition: Value) -> AnyView {
         fields.retain(|_, value| !value.is_null());
     }
     let work = Work::new();
-    let sheet = Sheet::new(work, description, definition, "", true);
+    let sheet = Sheet::new(work, description, definition, "inheritedCdrUrl", true);
     form(work, sheet.view("NewCampaign"), t("保存", "Save"), move |_| {
         let request = Request::<Campaign>::to("POST", "/api/v1/campaigns").json(&sheet.document());
         work.run(request.send(), |made| {

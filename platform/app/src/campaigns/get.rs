@@ -20,8 +20,10 @@ pub struct CampaignView {
     pub contents: CampaignContents,
     /// What callbacks echo where a row has nothing of its own.
     pub userdata: Option<String>,
-    /// Where result callbacks go.
+    /// The campaign's own URL for result callbacks.
     pub cdr_url: Option<String>,
+    /// The application's URL, while the campaign has none of its own.
+    pub inherited_cdr_url: Option<String>,
     /// Where it is told that the campaign is over.
     pub finished_url: Option<String>,
 }
@@ -54,7 +56,11 @@ pub(super) async fn view<S: ScopeKind>(
     })?;
     let urls = request.accepted.urls;
     let url = |name: &str| urls.get(name).and_then(|url| url.as_str()).map(str::to_owned);
+    let directory = app.directory();
+    let application = directory.application(caller.account(), &progress.campaign.application);
+    let resolved = callback_urls::resolve(&urls, UrlSource::Notice, application.map(AsRef::as_ref));
     Ok(CampaignView {
+        inherited_cdr_url: resolved.and_then(|(url, source)| source.map(|_| url)),
         progress,
         contents,
         userdata: request.accepted.userdata,

@@ -94,8 +94,8 @@ fn check(
         return Err(fixed("appid"));
     }
     let mut checked = definition::check(app, account, application, definition)?;
-    // An absent `cdrUrl` stays as it is; an empty one inherits the application's again.
-    if definition.cdr_url.is_none() {
+    // An absent or unchanged `cdrUrl` stays as it is; an empty one inherits the application's again.
+    if definition.cdr_url.is_none() || definition.cdr_url == stands.inherited_cdr_url {
         checked.cdr_url.clone_from(&stands.cdr_url);
     }
     let urls = super::create::callback_urls(&checked, application);

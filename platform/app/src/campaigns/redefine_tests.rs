@@ -126,10 +126,11 @@ async fn what_cannot_be_changed_is_named() {
 async fn the_result_url_is_inherited_until_it_is_set() {
     let world = World::open().await;
     let id = made(&world, &definition(), &list_of(1)).await;
-    assert_eq!(read(&world, &id).await.cdr_url, None);
+    let inherited = Some("http://127.0.0.1:9000/cdr");
+    assert_eq!(read(&world, &id).await.inherited_cdr_url.as_deref(), inherited);
     let (first, second) = (Some("https://example.com/1"), Some("https://example.com/2"));
     for (sent, stored) in
-        [(None, None), (first, first), (second, second), (None, second), (Some(""), None)]
+        [(inherited, None), (first, first), (second, second), (None, second), (Some(""), None)]
     {
         let changed = Definition { cdr_url: sent.map(str::to_owned), ..definition() };
         let view = redefined(&world, &id, &changed).await.unwrap();

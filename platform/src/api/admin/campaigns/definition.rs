@@ -42,6 +42,9 @@ pub(super) struct NewCampaign {
     /// it to keep it, or send an empty string to return to the default.
     #[oai(skip_serializing_if_is_none)]
     cdr_url: Option<String>,
+    /// Returned while `cdrUrl` is inherited. A definition sent with the same URL in both fields inherits.
+    #[oai(skip_serializing_if_is_none)]
+    inherited_cdr_url: Option<String>,
     /// Where it is told once, as `campaignFinished`, that the campaign is over; absent: nowhere.
     #[oai(skip_serializing_if_is_none)]
     finished_url: Option<String>,
@@ -226,7 +229,7 @@ impl NewCampaign {
             repeatkey: self.repeatkey,
             finishvoice: self.finishvoice,
             userdata: self.userdata,
-            cdr_url: self.cdr_url,
+            cdr_url: self.cdr_url.filter(|url| Some(url) != self.inherited_cdr_url.as_ref()),
             finished_url: self.finished_url,
             starts_at,
             ends_at,
@@ -283,7 +286,8 @@ impl NewCampaign {
             repeatkey: contents.repeat_key.map(|key| key.to_string()),
             finishvoice: contents.finish_voice.clone(),
             userdata: view.userdata.clone(),
-            cdr_url: view.cdr_url.clone(),
+            cdr_url: view.cdr_url.clone().or_else(|| view.inherited_cdr_url.clone()),
+            inherited_cdr_url: view.inherited_cdr_url.clone(),
             finished_url: view.finished_url.clone(),
             starts_at: schedule.starts_at.map(shown),
             ends_at: schedule.ends_at.map(shown),
