@@ -8,7 +8,7 @@ use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::registry::LookupSpan;
 use tracing_subscriber::util::SubscriberInitExt as _;
 use tracing_subscriber::{EnvFilter, Layer, Registry};
-use yunling_app::config::{Log, LogFormat};
+use yunling_app::config::settings::{Log, LogFormat};
 
 use crate::telemetry::{Export, Traces};
 

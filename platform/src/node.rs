@@ -9,13 +9,15 @@ use anyhow::Context as _;
 use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use yunling_app::apply::{self, ApplyError};
-use yunling_app::config::{Settings, SipTransport};
+use yunling_app::auth::Operator;
+use yunling_app::config::documents;
+use yunling_app::config::settings::{Settings, SipTransport};
 use yunling_app::ports::Clock as _;
-use yunling_app::principal::Operator;
+use yunling_app::provisioning::apply;
+use yunling_app::provisioning::apply::ApplyError;
 use yunling_app::recordings::{self, Found};
 use yunling_app::secrets::Keyring;
-use yunling_app::{App, Parts, campaigns, documents, mail_desk, request_log, submit_batch};
+use yunling_app::{App, Parts, batches, campaigns, mail, requests};
 use yunling_assets::Packs;
 use yunling_domain::Lang;
 use yunling_store::ids::IdMint;
@@ -111,7 +113,7 @@ impl Node {
         .await
         .context("the node cannot be assembled")?;
         apply_resources(&app, &app.settings().resources.clone()).await?;
-        submit_batch::discard_unready(&app)
+        batches::submit::discard_unready(&app)
             .await
             .context("the database does not let go of half a batch")?;
         campaigns::reset_unfinished_lists(&app)
@@ -152,8 +154,8 @@ impl Node {
         node.start_chores(mint);
         node.start_upkeep();
         node.start_chore(node.pokes.clone().exchange());
-        node.start_chore(request_log::keep(node.app.clone()));
-        node.start_chore(mail_desk::keep(node.app.clone()));
+        node.start_chore(requests::log::keep(node.app.clone()));
+        node.start_chore(mail::keep(node.app.clone()));
         if roles.calls {
             node.start_chore(recordings::keep(node.app.clone()));
         }

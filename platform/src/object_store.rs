@@ -10,7 +10,7 @@ use reqwest::header::{CONTENT_LENGTH, RANGE};
 use reqwest::{Client, ClientBuilder, RequestBuilder, Response, StatusCode};
 use rusty_s3::{Bucket, Credentials, S3Action as _, UrlStyle};
 use tokio_util::io::StreamReader;
-use yunling_app::config::ObjectStore;
+use yunling_app::config::settings::ObjectStore;
 use yunling_app::ports::{Bytes, Coming, ObjectError, Objects};
 
 /// How long a signature holds: longer than a request may wait for its turn on the wire.
@@ -134,7 +134,7 @@ mod tests {
     use poem::listener::{Acceptor as _, Listener as _, TcpListener};
     use poem::{EndpointExt as _, Request, Response, Server, endpoint};
     use tokio::io::AsyncReadExt as _;
-    use yunling_app::config::Settings;
+    use yunling_app::config::settings::Settings;
 
     /// The address of a real server to try instead of the one in this file.
     const REAL: &str = "YUNLING_TEST_S3";

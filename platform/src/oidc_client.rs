@@ -15,8 +15,8 @@ use serde_json::Value;
 use tokio::sync::OnceCell;
 use url::form_urlencoded::{Serializer, byte_serialize};
 use yunling_app::Refusal;
-use yunling_app::config::OidcProvider;
-use yunling_app::sign_in::oidc::Metadata;
+use yunling_app::accounts::sign_in::oidc::Metadata;
+use yunling_app::config::settings::OidcProvider;
 use yunling_domain::error_code::{PROVIDER_REFUSED, PROVIDER_UNREACHABLE};
 
 /// How long one answer may take.

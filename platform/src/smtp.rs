@@ -7,7 +7,7 @@ use lettre::message::{Mailbox, SinglePart};
 use lettre::transport::smtp;
 use lettre::{Address, AsyncSmtpTransport, AsyncTransport as _, Message, Tokio1Executor};
 use url::Url;
-use yunling_app::config::Mail;
+use yunling_app::config::settings::Mail;
 use yunling_app::ports::{Letter, MailError, Mailer, Sending};
 
 /// A mail server, and as whom we write.

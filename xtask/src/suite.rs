@@ -25,8 +25,8 @@ const BOTH_DATABASES: &[(&str, &[&str])] = &[
         &[
             "api::tests::",
             "calls::tests::",
-            "submit_notice::tests::",
-            "submit_batch::tests::",
+            "notices::submit::tests::",
+            "batches::submit::tests::",
             "finish_call::tests::",
             "campaigns::",
             "do_not_call::tests::",

@@ -1,21 +1,22 @@
 use crate::Refusal;
-use crate::config::Settings;
-use crate::directory::{self, Directory, MediaCache};
-use crate::event_streams::EventStreams;
-use crate::exports::ExportDesk;
-use crate::import_media::ImportRoom;
+use crate::accounts::sign_in::SignInDesk;
+use crate::batches::submit::BatchRoom;
+use crate::cdrs::exports::ExportDesk;
+use crate::config::directory;
+use crate::config::directory::{Directory, MediaCache};
+use crate::config::settings::Settings;
+use crate::conversations::event_streams::EventStreams;
+use crate::conversations::live::LiveStories;
+use crate::conversations::sip_trace::SipTraces;
 use crate::jobs::JobDesk;
-use crate::key_check;
-use crate::live_stories::LiveStories;
-use crate::mail_desk::MailDesk;
+use crate::mail::MailDesk;
+use crate::media::import::ImportRoom;
 use crate::ports::{Clock, Events, Ids, Mailer, Objects, Poke, Random, Talks};
-use crate::queue_room::QueueRoom;
 use crate::recordings::RecordingDesk;
-use crate::request_log::RequestLog;
+use crate::requests::capacity::QueueRoom;
+use crate::requests::log::RequestLog;
+use crate::secrets;
 use crate::secrets::Keyring;
-use crate::sign_in::SignInDesk;
-use crate::sip_trace::SipTraces;
-use crate::submit_batch::BatchRoom;
 use crate::trunks::Trunks;
 use arc_swap::ArcSwap;
 use std::fmt;
@@ -111,8 +112,8 @@ impl App {
     /// # Errors
     /// [`AssembleError`].
     pub async fn assemble(parts: Parts) -> Result<Self, AssembleError> {
-        let recorded = key_check::run(&parts.store, &parts.keyring).await?;
-        if let key_check::Verdict::Foreign { expected } = recorded {
+        let recorded = secrets::check_key(&parts.store, &parts.keyring).await?;
+        if let secrets::key_check::Verdict::Foreign { expected } = recorded {
             return Err(AssembleError::ForeignKey {
                 file: parts.settings.data_dir.join(Keyring::FILE_NAME),
                 expected,
@@ -144,6 +145,9 @@ impl App {
             draining: AtomicBool::new(false),
         }));
         app.reload().await?;
+        crate::provisioning::apply::warn_of_inconsistencies(
+            &directory::current_rows(&app).await?.1,
+        );
         Ok(app)
     }
 

@@ -1,10 +1,11 @@
 //! Ports for tests.
 
-use crate::apply::{ApplyError, Options, Report, apply};
-use crate::config::Settings;
-use crate::documents::{self, DocumentFile};
+use crate::auth::{Granted, Operator, ScopeKind};
+use crate::config::documents;
+use crate::config::documents::DocumentFile;
+use crate::config::settings::Settings;
 use crate::ports::{Clock, Events, Ids, Poke, Random};
-use crate::principal::{Granted, Operator, ScopeKind};
+use crate::provisioning::apply::{ApplyError, Options, Report, apply};
 use crate::secrets::Keyring;
 use crate::{App, AssembleError, Parts};
 use std::sync::atomic::{AtomicI64, AtomicU32, Ordering};

@@ -8,9 +8,9 @@ use std::path::Path;
 use yunling_domain::csv;
 use yunling_fuzz::{Limits, Target};
 
-use crate::config::Settings;
-use crate::documents;
-use crate::submit_notice::NoticeRequest;
+use crate::config::documents;
+use crate::config::settings::Settings;
+use crate::notices::submit::NoticeRequest;
 
 /// A tree of values takes many times the bytes of its text.
 const LIMITS: Limits = Limits { cpu_ms: 2_000, fixed_bytes: 8 << 20, bytes_per_byte: 1_024 };

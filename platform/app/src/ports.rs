@@ -2,7 +2,7 @@
 //! bytes, and somebody to wake. Production hands in the real ones, tests hand in fakes; nothing
 //! else in this crate reaches for a clock or a random number.
 
-use crate::click::{AdditionSpec, Side};
+use crate::requests::click_spec::{AdditionSpec, Side};
 use crate::secrets::Plain;
 use std::path::Path;
 use std::pin::Pin;

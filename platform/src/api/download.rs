@@ -3,7 +3,7 @@
 use poem::{Body, IntoResponse, Response};
 use poem_openapi::ApiResponse;
 use poem_openapi::registry::{MetaResponses, Registry};
-use yunling_app::exports::Download;
+use yunling_app::cdrs::exports::Download;
 
 use super::file_head::{self, FileHead};
 

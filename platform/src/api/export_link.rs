@@ -2,7 +2,8 @@
 
 use poem::http::{Method, header};
 use poem::{Endpoint, EndpointExt as _, IntoResponse as _, Request, Response, Result, endpoint};
-use yunling_app::{App, Refusal, exports};
+use yunling_app::cdrs::exports;
+use yunling_app::{App, Refusal};
 use yunling_domain::error_code::{INTERNAL, METHOD_NOT_ALLOWED};
 
 use super::download::DownloadAnswer;

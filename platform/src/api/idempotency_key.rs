@@ -4,7 +4,7 @@ use poem::{Request, RequestBody, Result};
 use poem_openapi::registry::{MetaParamIn, MetaSchema, MetaSchemaRef};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use yunling_app::Refusal;
-use yunling_app::idempotency::Idempotency;
+use yunling_app::requests::idempotency::Idempotency;
 use yunling_domain::error_code::BAD_IDEMPOTENCY_KEY;
 
 /// The `Idempotency-Key` header as it came.

@@ -2,7 +2,7 @@
 
 use poem::http::{Method, header};
 use poem::{Endpoint, EndpointExt as _, IntoResponse as _, Request, Response, Result, endpoint};
-use yunling_app::{App, Refusal, get_recording, recordings};
+use yunling_app::{App, Refusal, recordings};
 use yunling_domain::error_code::{INTERNAL, METHOD_NOT_ALLOWED};
 
 use super::signed_file::{Refused, Signed, told};
@@ -30,7 +30,7 @@ async fn answer(app: &App, request: &Request) -> Result<Response, Refused> {
     let id =
         recordings::check_link(app, &path, signed.expires.as_deref(), signed.signature.as_deref())
             .map_err(plain)?;
-    let recording = get_recording::by_link(app, &id, &path).await.map_err(plain)?;
+    let recording = recordings::get::by_link(app, &id, &path).await.map_err(plain)?;
     let range = request.header(header::RANGE);
     let sound = recordings::open(app, &recording, range)
         .await

@@ -3,8 +3,9 @@
 use poem::Request;
 use poem::http::header::AUTHORIZATION;
 use poem_openapi::registry::{MetaSecurityScheme, Registry};
-use yunling_app::principal::SignedIn;
-use yunling_app::{App, Refusal, sign_in};
+use yunling_app::accounts::sign_in;
+use yunling_app::auth::SignedIn;
+use yunling_app::{App, Refusal};
 
 /// The scheme's name in the description.
 pub(super) const SESSION: &str = "session";

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use yunling_app::directory::{Account, Trunk};
+use yunling_app::config::directory::{Account, Trunk};
 use yunling_app::ports::TrunkLoads;
 use yunling_domain::Fault;
 use yunling_domain::admission::{Gauge, Limits, Part, Wait, try_take_all};

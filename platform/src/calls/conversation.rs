@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use tracing::Span;
-use yunling_app::callee_facts::CapCheck;
-use yunling_app::directory::Trunk;
-use yunling_app::render_contents::Rendered;
+use yunling_app::compliance::callee_caps::CapCheck;
+use yunling_app::config::directory::Trunk;
+use yunling_app::media::render::Rendered;
 use yunling_app::trace_context;
 use yunling_domain::event::{EventBody, KeyMeaning};
 use yunling_domain::notice::{Input, NoticeMachine, Outcome, Output, Plan, Segment, TimerReason};

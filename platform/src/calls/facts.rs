@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use serde_json::Value;
 use tokio::task::JoinSet;
-use yunling_app::callee_facts::CapCheck;
+use yunling_app::compliance::callee_caps::CapCheck;
 use yunling_domain::conversation::LegOutcome;
 use yunling_domain::{AccountId, Micros, NodeNumber};
 use yunling_store::attempts::{self, Attempt, Invite, NewAttempt};

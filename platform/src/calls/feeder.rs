@@ -7,8 +7,9 @@ use std::time::{Duration, Instant};
 
 use parking_lot::RwLock;
 use tokio_util::sync::CancellationToken;
-use yunling_app::feed_batches::{self, Fed};
-use yunling_app::{App, batch_hours, campaigns};
+use yunling_app::batches;
+use yunling_app::batches::feed::Fed;
+use yunling_app::{App, campaigns};
 use yunling_domain::RequestId;
 use yunling_store::StoreError;
 use yunling_store::batches::BatchState;
@@ -56,8 +57,9 @@ impl Halted {
 
     fn set(&self, app: &App, batches: &[LiveBatch]) {
         let now = app.clock().now();
-        let is_closed =
-            |live: &LiveBatch| batch_hours::closed_until(app, &live.batch.account, now).is_some();
+        let is_closed = |live: &LiveBatch| {
+            batches::hours::closed_until(app, &live.batch.account, now).is_some()
+        };
         let halted = batches.iter().filter_map(|live| {
             let halt = match live.batch.state {
                 BatchState::Paused => Halt::Paused,
@@ -113,7 +115,7 @@ pub(super) async fn run_campaigns(app: App, halted: Arc<Halted>, draining: Cance
 pub(super) async fn run(app: App, halted: Arc<Halted>, draining: CancellationToken) {
     let mut added_up = Instant::now();
     loop {
-        let fed = match feed_batches::run(&app).await {
+        let fed = match batches::feed(&app).await {
             Ok(fed) => {
                 halted.set(&app, &fed.batches);
                 let waiting: f64 =
@@ -129,7 +131,7 @@ pub(super) async fn run(app: App, halted: Arc<Halted>, draining: CancellationTok
         };
         if added_up.elapsed() >= ADD_UP_EVERY {
             added_up = Instant::now();
-            if let Err(error) = feed_batches::add_up_and_finish(&app, &fed.batches).await {
+            if let Err(error) = batches::feed::add_up_and_finish(&app, &fed.batches).await {
                 tracing::warn!(%error, "the results of batches were not added up");
             }
         }

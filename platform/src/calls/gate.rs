@@ -4,7 +4,7 @@
 use std::iter;
 use std::sync::Arc;
 
-use yunling_app::directory::{Account, Application, Trunk};
+use yunling_app::config::directory::{Account, Application, Trunk};
 use yunling_app::{App, Directory};
 use yunling_domain::numbers::Prefix;
 use yunling_domain::policy::{self, CalleeFacts, Decision, Facts, Rule};

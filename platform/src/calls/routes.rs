@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 
 use parking_lot::RwLock;
 use tokio::sync::mpsc;
-use yunling_app::sip_trace::SipTraces;
+use yunling_app::conversations::sip_trace::SipTraces;
 use yunling_switch_contract::{
     Event, EventKind, EventSink, Owner, SipTrace, TrunkEvent, TrunkTrace,
 };

@@ -1,6 +1,6 @@
 //! Rendered contents as the engine's play items.
 
-use yunling_app::render_contents::Piece;
+use yunling_app::media::render::Piece;
 use yunling_switch_contract::{PlayItem, Prompt};
 
 /// Turns pieces into items; the audio itself is shared, not copied.

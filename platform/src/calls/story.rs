@@ -1,6 +1,6 @@
 //! A conversation's one event stream: numbered, kept for the record, told to whoever watches.
 
-use yunling_app::live_stories::LiveStory;
+use yunling_app::conversations::live::LiveStory;
 use yunling_app::{App, trace_context};
 use yunling_domain::Micros;
 use yunling_domain::conversation::Party;

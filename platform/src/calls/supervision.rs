@@ -8,11 +8,14 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use tracing::field::Empty;
 use tracing::{Instrument, Span};
-use yunling_app::callee_facts::{self, CapCheck};
 use yunling_app::campaigns::brief::{self, Brief};
-use yunling_app::directory::Application;
-use yunling_app::finish_call::{self, AttemptFacts};
-use yunling_app::render_contents::{self, Rendered};
+use yunling_app::compliance;
+use yunling_app::compliance::callee_caps::CapCheck;
+use yunling_app::config::directory::Application;
+use yunling_app::conversations;
+use yunling_app::conversations::finish_call::AttemptFacts;
+use yunling_app::media;
+use yunling_app::media::render::Rendered;
 use yunling_app::{App, Refusal, trace_context};
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::contents::NoticeSpec;
@@ -191,7 +194,7 @@ async fn contents(
     if kind == RequestKind::Campaign {
         return match brief::run(app, &attempt.queued, request.accepted.spec).await? {
             Brief::Say(spec) => {
-                let rendered = render_contents::run(app, application, &spec).await?;
+                let rendered = media::render(app, application, &spec).await?;
                 Ok(Said::Contents(Box::new(Told { spec, rendered, cap: None })))
             }
             Brief::Withhold(rule) => Ok(Said::Withheld(rule)),
@@ -204,9 +207,9 @@ async fn contents(
         tracing::error!(%error, request = %attempt.queued.request_id, "a stored request cannot be read");
         Refusal::new(INTERNAL).with_detail("the stored request cannot be read")
     })?;
-    let mut rendered = render_contents::run(app, application, &spec).await?;
+    let mut rendered = media::render(app, application, &spec).await?;
     if kind == RequestKind::Captcha {
-        render_contents::introduce_code(app, &spec, &mut rendered);
+        media::render::introduce_code(app, &spec, &mut rendered);
     }
     let directory = app.directory();
     let account = directory.account(&attempt.queued.account);
@@ -226,7 +229,7 @@ async fn unwanted(
     // The gate has just found it.
     let Some(account) = directory.account(&attempt.queued.account) else { return Ok(None) };
     let now = app.clock().now();
-    let callee = callee_facts::gather(app, account, kind, to, now).await?;
+    let callee = compliance::callee_caps::gather(app, account, kind, to, now).await?;
     Ok(policy::ask_of_callee(callee).err().map(|(_, rule)| rule))
 }
 
@@ -395,7 +398,10 @@ async fn record(shell: &Shell, finished: Finished) {
     shell.traces.ended(conversation, sip_trace::is_failure(&outcome));
     // The story keeps its place among the live ones until its record can be read.
     let events = story.events();
-    until_written(shell, || finish_call::run(&shell.app, facts.clone(), &outcome, &events)).await;
+    until_written(shell, || {
+        conversations::finish_call(&shell.app, facts.clone(), &outcome, &events)
+    })
+    .await;
 }
 
 /// Writes a record, again and again until it is written.

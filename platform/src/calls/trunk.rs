@@ -3,8 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::directory::Trunk;
-use yunling_app::documents::{
+use yunling_app::config::directory::Trunk;
+use yunling_app::config::documents::{
     CodecName, IdentityName, RefresherName, ReliableName, SessionTimerDoc, TlsDoc, TrunkTransport,
 };
 use yunling_domain::Number;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, bail};
 use clap::Args;
 use serde_json::{Value, json};
-use yunling_app::documents;
+use yunling_app::config::documents;
 
 /// The token that a node mints for its operator, in its data folder.
 const OPERATOR_TOKEN: &str = "operator.token";

@@ -4,9 +4,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use yunling_app::backup::{self, Progress, Secrets, Target};
-use yunling_app::config::Settings;
+use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
+use yunling_app::system::backup;
+use yunling_app::system::backup::{Progress, Secrets, Target};
 
 use crate::clock::SystemClock;
 

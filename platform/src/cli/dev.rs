@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::Context as _;
 use clap::Args;
-use yunling_app::config::Settings;
+use yunling_app::config::settings::Settings;
 use yunling_assets::Packs;
 
 use super::serve::stop_signal;

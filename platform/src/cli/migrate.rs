@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
-use yunling_app::config::Settings;
+use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
 use yunling_store::{Migrate as WhoMigrates, OpenOptions, Store};
 use yunling_workers::tables;

@@ -3,9 +3,10 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use yunling_app::backup::{self, Queued};
-use yunling_app::config::Settings;
+use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
+use yunling_app::system::backup;
+use yunling_app::system::backup::Queued;
 
 use super::backup::progress;
 use crate::clock::SystemClock;

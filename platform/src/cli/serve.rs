@@ -6,8 +6,8 @@ use anyhow::Context as _;
 use clap::Args;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
-use yunling_app::config::Settings;
-use yunling_app::yaml::Parsed;
+use yunling_app::config::settings::Settings;
+use yunling_app::config::yaml::Parsed;
 use yunling_domain::NodeNumber;
 
 use crate::node::Node;

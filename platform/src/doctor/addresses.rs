@@ -3,8 +3,8 @@
 use std::net::IpAddr;
 use std::sync::Arc;
 
-use yunling_app::config::Settings;
-use yunling_app::directory::Trunk;
+use yunling_app::config::directory::Trunk;
+use yunling_app::config::settings::Settings;
 
 use super::callbacks::resolved;
 use super::report::{Report, both};

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use reqwest::tls::TlsInfo;
 use url::Url;
-use yunling_app::config::Settings;
+use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
 use yunling_workers::callback_refusal;
 

@@ -4,7 +4,7 @@
 
 use std::fs;
 
-use yunling_app::config::Settings;
+use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
 
 use super::Both;

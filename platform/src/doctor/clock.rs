@@ -1,6 +1,6 @@
 //! The machine's clock, against others: stamps of callbacks and their signatures are only as good.
 
-use yunling_app::config::Settings;
+use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
 use yunling_store::Store;
 

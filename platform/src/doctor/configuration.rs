@@ -4,13 +4,15 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use yunling_app::apply::{self, Options};
-use yunling_app::config::Settings;
-use yunling_app::directory::Trunk;
+use yunling_app::auth::Operator;
+use yunling_app::config::directory::Trunk;
+use yunling_app::config::documents;
+use yunling_app::config::settings::Settings;
 use yunling_app::ports::{Events, Ids, Random as _};
-use yunling_app::principal::Operator;
+use yunling_app::provisioning::apply;
+use yunling_app::provisioning::apply::Options;
 use yunling_app::secrets::Keyring;
-use yunling_app::{App, Parts, documents};
+use yunling_app::{App, Parts};
 use yunling_assets::Packs;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ConversationId, IdKind};

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use yunling_app::config::{Migration, Settings};
+use yunling_app::config::settings::{Migration, Settings};
 use yunling_store::{Migrate, OpenOptions, Store};
 
 use super::report::{Report, both};

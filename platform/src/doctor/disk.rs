@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use yunling_app::config::Settings;
+use yunling_app::config::settings::Settings;
 use yunling_app::secrets::Keyring;
 
 use super::report::{Report, both};

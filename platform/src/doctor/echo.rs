@@ -9,7 +9,7 @@ use anyhow::Context as _;
 use clap::{Args as _, FromArgMatches as _};
 use tokio::time::{Instant, timeout_at};
 use tokio_util::sync::CancellationToken;
-use yunling_app::config::Settings;
+use yunling_app::config::settings::Settings;
 use yunling_carrier_sim::{Carrier, Options};
 use yunling_switch::SipListen;
 use yunling_switch_contract::{

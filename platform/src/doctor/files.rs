@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use yunling_app::config::Settings;
-use yunling_app::directory::Trunk;
+use yunling_app::config::directory::Trunk;
+use yunling_app::config::settings::Settings;
 
 use super::report::{Report, both};
 

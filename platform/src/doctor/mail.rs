@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use yunling_app::config::Settings;
+use yunling_app::config::settings::Settings;
 use yunling_app::ports::MailError;
 
 use super::Both;

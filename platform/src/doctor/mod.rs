@@ -21,7 +21,7 @@ mod validity;
 
 use std::path::Path;
 
-use yunling_app::config::Settings;
+use yunling_app::config::settings::Settings;
 
 use report::both;
 pub(crate) use report::{Both, Language, Report};

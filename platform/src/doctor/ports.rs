@@ -5,8 +5,8 @@ use std::net::{IpAddr, SocketAddr, TcpListener, UdpSocket};
 use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::config::Settings;
-use yunling_app::directory::Trunk;
+use yunling_app::config::directory::Trunk;
+use yunling_app::config::settings::Settings;
 
 use super::report::{Report, both};
 

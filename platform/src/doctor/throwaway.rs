@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use tokio::sync::mpsc;
-use yunling_app::config::Settings;
+use yunling_app::config::settings::Settings;
 use yunling_app::ports::Random as _;
 use yunling_switch::{Switch, SwitchConfig};
 use yunling_switch_contract::{Event, EventSink, TrunkEvent};

@@ -6,8 +6,8 @@ use std::net::IpAddr;
 use poem::Request;
 use poem::http::HeaderMap;
 use yunling_app::App;
-use yunling_app::config::Cidr;
-use yunling_app::yaml::Parsed;
+use yunling_app::config::settings::Cidr;
+use yunling_app::config::yaml::Parsed;
 
 const FORWARDED_FOR: &str = "x-forwarded-for";
 

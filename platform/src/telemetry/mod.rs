@@ -23,7 +23,7 @@ use tracing::Subscriber;
 use tracing_subscriber::Layer;
 use tracing_subscriber::filter::filter_fn;
 use tracing_subscriber::registry::LookupSpan;
-use yunling_app::config::Telemetry as Settings;
+use yunling_app::config::settings::Telemetry as Settings;
 use yunling_app::trace_context;
 
 pub(crate) use self::export::Export;

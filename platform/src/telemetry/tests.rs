@@ -5,8 +5,8 @@ use opentelemetry::trace::{
 };
 use opentelemetry::{Context, KeyValue, TraceId};
 use opentelemetry_sdk::trace::{SamplingDecision, ShouldSample as _};
-use yunling_app::config::Telemetry;
-use yunling_app::yaml::Parsed;
+use yunling_app::config::settings::Telemetry;
+use yunling_app::config::yaml::Parsed;
 
 use super::Traces;
 use super::sampling::Sampling;

@@ -1,6 +1,6 @@
 //! Points a callback that inherited its URL at the application's current one.
 
-use yunling_app::{App, callback_urls};
+use yunling_app::{App, callbacks};
 use yunling_store::deliveries::{self, Delivery};
 use yunling_store::{Lane, StoreError};
 
@@ -9,7 +9,7 @@ pub(super) async fn follow(app: &App, delivery: &mut Delivery) -> Result<(), Sto
     let directory = app.directory();
     let current = delivery.caused.url_source.and_then(|source| {
         let application = directory.application(&delivery.account, &delivery.caused.application)?;
-        callback_urls::of_application(application, source)
+        callbacks::urls::of_application(application, source)
     });
     let Some(current) = current.filter(|url| *url != delivery.caused.url) else { return Ok(()) };
     let (account, id) = (delivery.account.clone(), delivery.caused.id.clone());

@@ -3,7 +3,7 @@
 
 use std::net::IpAddr;
 
-use yunling_app::config::Cidr;
+use yunling_app::config::settings::Cidr;
 
 /// What is closed unless the operator opens it, by the IANA registries of special-purpose
 /// addresses. Of IPv6 only 2000::/3 is open at all.

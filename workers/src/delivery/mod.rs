@@ -23,7 +23,7 @@ use tokio::sync::Notify;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
-use yunling_app::config::Callbacks;
+use yunling_app::config::settings::Callbacks;
 use yunling_store::StoreError;
 
 use deliverer::Deliverer;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use yunling_app::count_calls;
+use yunling_app::cdrs;
 use yunling_store::StoreError;
 
 use super::desk::Desk;
@@ -19,7 +19,7 @@ impl Job for CallCounts {
     const POLL: Duration = Duration::from_secs(1);
 
     async fn run(self, desk: Desk) -> Result<(), StoreError> {
-        let counted = count_calls::run(desk.app()).await?;
+        let counted = cdrs::count(desk.app()).await?;
         tracing::debug!(counted, "calls were added up");
         Ok(())
     }

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use yunling_app::{campaigns, cancel_leftovers, expire_cdrs};
+use yunling_app::{campaigns, cdrs, system};
 use yunling_store::StoreError;
 
 use super::desk::Desk;
@@ -20,11 +20,11 @@ impl Job for CallRecords {
     const POLL: Duration = Duration::from_secs(1);
 
     async fn run(self, desk: Desk) -> Result<(), StoreError> {
-        let cancelled = cancel_leftovers::run(desk.app()).await?;
+        let cancelled = system::cancel_leftovers(desk.app()).await?;
         if cancelled > 0 {
             tracing::info!(cancelled, "what deleted accounts had left unfinished was cancelled");
         }
-        let calls = expire_cdrs::run(desk.app()).await?;
+        let calls = cdrs::expire(desk.app()).await?;
         // After their calls' records.
         let campaigns = campaigns::expire::run(desk.app()).await?;
         if calls > 0 || campaigns > 0 {

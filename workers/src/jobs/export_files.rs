@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::time::MissedTickBehavior;
 use tokio_util::sync::CancellationToken;
-use yunling_app::exports;
+use yunling_app::cdrs::exports;
 
 use super::desk::Desk;
 

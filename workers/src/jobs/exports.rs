@@ -4,7 +4,8 @@
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use yunling_app::exports::{self, Pace};
+use yunling_app::cdrs::exports;
+use yunling_app::cdrs::exports::Pace;
 use yunling_store::StoreError;
 
 use super::desk::Desk;

@@ -31,7 +31,7 @@ mod worker;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-use yunling_app::config::Migration;
+use yunling_app::config::settings::Migration;
 use yunling_app::{App, jobs};
 use yunling_store::StoreError;
 

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use serde_json::json;
 use tokio::sync::Notify;
-use yunling_app::{App, Operator, Refusal, jobs as letters};
+use yunling_app::system::dead_letters;
+use yunling_app::{App, Operator, Refusal};
 use yunling_domain::error_code::{NO_WORKERS, NOT_FOUND};
 use yunling_domain::{AccountId, Micros};
 use yunling_store::audit::{self, AuditEntry};
@@ -86,7 +87,7 @@ pub async fn run_now(app: &App, operator: &Operator, queue: &str) -> Result<(), 
 /// # Errors
 /// `NOT_FOUND` where there is no such dead letter; `NO_WORKERS`; those of the database.
 pub async fn run_again(app: &App, operator: &Operator, letter: &str) -> Result<(), Refusal> {
-    let failing = letters::try_again(app, operator, letter).await?;
+    let failing = dead_letters::try_again(app, operator, letter).await?;
     // A queue of an earlier release has nobody to work for it.
     match Kind::named(&failing.work.queue) {
         Some(kind) => push(app, kind).await,

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use yunling_app::{campaigns, jobs, submit_batch};
+use yunling_app::{batches, campaigns, jobs};
 use yunling_store::StoreError;
 use yunling_store::deliveries::platform_side::next_due_at;
 
@@ -30,7 +30,7 @@ impl Job for Sweep {
             desk.poke_deliveries();
         }
         jobs::settle_lost(desk.app()).await?;
-        submit_batch::discard_lost(desk.app()).await?;
+        batches::submit::discard_lost(desk.app()).await?;
         campaigns::reset_lost_lists(desk.app()).await?;
         Ok(())
     }

@@ -1,5 +1,5 @@
-use yunling_app::principal::Operator;
-use yunling_app::resend_delivery;
+use yunling_app::auth::Operator;
+use yunling_app::callbacks;
 use yunling_domain::AccountId;
 use yunling_store::BULK_ROWS;
 use yunling_store::deliveries::{DeliveryFilter, DeliveryState, Resend};
@@ -26,7 +26,7 @@ async fn gone_disables_and_an_acknowledged_re_send_enables() {
     receiver.answer(OK);
     let caller = Operator::proven("test").in_account(AccountId::new(ACCOUNT));
     let one = Resend::One("msg_1".to_owned());
-    resend_delivery::run(&world.app, &caller, one, None).await.unwrap();
+    callbacks::resend(&world.app, &caller, one, None).await.unwrap();
     world.delivered(&["1".to_owned()]).await;
     let endpoint = world.endpoint(&receiver.url()).await;
     assert_eq!(endpoint.disabled_at, None);
@@ -35,7 +35,7 @@ async fn gone_disables_and_an_acknowledged_re_send_enables() {
     assert_eq!(actions, ["endpoint.enable", "endpoint.disable"]);
 
     let rest = Resend::Matching(DeliveryFilter::default());
-    let resent = resend_delivery::run(&world.app, &caller, rest, None).await.unwrap();
+    let resent = callbacks::resend(&world.app, &caller, rest, None).await.unwrap();
     assert_eq!(resent.outcome, 1);
     world.delivered(&["2".to_owned()]).await;
     assert_eq!(receiver.count(), 3);
@@ -61,7 +61,7 @@ async fn a_backlog_is_held_back_in_turns_and_re_sent_in_turns() {
     receiver.answer(OK);
     let caller = Operator::proven("test").in_account(AccountId::new(ACCOUNT));
     let all = Resend::Matching(DeliveryFilter::default());
-    let resent = resend_delivery::run(&world.app, &caller, all, None).await.unwrap();
+    let resent = callbacks::resend(&world.app, &caller, all, None).await.unwrap();
     assert_eq!(resent.outcome, BACKLOG as u64);
     until("all is delivered", async || in_state("1").await == BACKLOG as i64).await;
     assert!(world.endpoint(&receiver.url()).await.disabled_at.is_none());

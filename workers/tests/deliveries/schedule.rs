@@ -1,7 +1,7 @@
 use std::collections::HashSet;
 
-use yunling_app::principal::Operator;
-use yunling_app::resend_delivery;
+use yunling_app::auth::Operator;
+use yunling_app::callbacks;
 use yunling_domain::AccountId;
 use yunling_store::deliveries::{DeliveryState, Resend};
 
@@ -32,7 +32,7 @@ async fn a_day_of_failures_is_gone_through_and_then_re_sent() {
     receiver.answer(OK);
     let caller = Operator::proven("test").in_account(AccountId::new(ACCOUNT));
     let one = Resend::One("msg_1".to_owned());
-    let resent = resend_delivery::run(&world.app, &caller, one, None).await.unwrap();
+    let resent = callbacks::resend(&world.app, &caller, one, None).await.unwrap();
     assert_eq!(resent.outcome, 1);
     world.delivered(&["1".to_owned()]).await;
     let (_, attempts) = world.delivery("1").await;

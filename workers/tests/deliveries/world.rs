@@ -8,12 +8,14 @@ use std::time::Duration;
 use sqlx::AssertSqlSafe;
 use tempfile::TempDir;
 use tokio::sync::Notify;
-use yunling_app::apply::{self, Options};
-use yunling_app::config::{Callbacks, Settings};
+use yunling_app::auth::Operator;
+use yunling_app::config::documents;
+use yunling_app::config::settings::{Callbacks, Settings};
 use yunling_app::ports::{Clock, Events, Ids, Poke, Random};
-use yunling_app::principal::Operator;
+use yunling_app::provisioning::apply;
+use yunling_app::provisioning::apply::Options;
 use yunling_app::secrets::Keyring;
-use yunling_app::{App, Parts, documents};
+use yunling_app::{App, Parts};
 use yunling_assets::Packs;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{AccountId, ApplicationId, ConversationId, IdKind, Micros};
@@ -134,7 +136,7 @@ impl World {
     /// Loopback is open, a receiver has 500 ms, and the outbox is looked at all the time.
     pub(crate) fn settings() -> DeliverySettings {
         let callbacks = Callbacks {
-            allow: vec![yunling_app::yaml::Parsed("127.0.0.0/8".parse().unwrap())],
+            allow: vec![yunling_app::config::yaml::Parsed("127.0.0.0/8".parse().unwrap())],
             timeout_ms: 500,
             ..Callbacks::default()
         };

@@ -3,7 +3,7 @@
 use super::get::{CampaignView, view};
 use super::not_found;
 use super::recur::next_time;
-use crate::principal::{Granted, SendNotices};
+use crate::auth::{Granted, SendNotices};
 use crate::{App, Refusal};
 use yunling_domain::cron::Cron;
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, INTERNAL, QUEUE_FULL};

@@ -3,12 +3,12 @@
 use super::FINISHED_URL;
 use super::definition::{self, Definition};
 use super::get::{CampaignView, view};
-use crate::directory::Application;
-use crate::field_text::FieldText;
-use crate::idempotency::{Idempotency, Once, Repeatable};
-use crate::principal::{Granted, SendNotices};
-use crate::submit_notice;
-use crate::submit_notice::accept::urls;
+use crate::auth::{Granted, SendNotices};
+use crate::config::directory::Application;
+use crate::notices;
+use crate::notices::submit::accept::urls;
+use crate::requests::fields::FieldText;
+use crate::requests::idempotency::{Idempotency, Once, Repeatable};
 use crate::{App, Refusal};
 use yunling_domain::error_code::{QUEUE_FULL, UNKNOWN_APPLICATION};
 use yunling_domain::{IdKind, RequestId};
@@ -54,7 +54,7 @@ async fn make(
     let account =
         directory.account(caller.account()).ok_or_else(|| Refusal::new(UNKNOWN_APPLICATION))?;
     let appid = FieldText::Text(definition.appid.clone());
-    let application = submit_notice::application(account, &appid)?;
+    let application = notices::submit::application(account, &appid)?;
     let checked = definition::check(app, account, application, definition)?;
     let (unfinished, _) = campaigns::unfinished_of(app.store().reader(), &account.id).await?;
     if unfinished >= MOST_UNFINISHED {

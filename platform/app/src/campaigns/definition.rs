@@ -1,8 +1,8 @@
 //! A campaign as its tenant describes it, and what it means.
 
-use crate::directory::{Account, Application};
-use crate::field_text::{FieldText, bad, media_is_there, missing, number, parameter, url};
-use crate::submit_notice::validate::lang;
+use crate::config::directory::{Account, Application};
+use crate::notices::submit::validate::lang;
+use crate::requests::fields::{FieldText, bad, media_is_there, missing, number, parameter, url};
 use crate::{App, Refusal};
 use chrono::{NaiveDate, Weekday};
 use std::collections::BTreeSet;

@@ -4,10 +4,12 @@
 use super::change::Change;
 use super::tests::{DAY_MS, changed, definition, end, fed, list_of, made, queued, read, started};
 use super::*;
+use crate::auth::{ReadCalls, SendNotices};
+use crate::compliance::do_not_call;
 use crate::fakes::{ACCOUNT, APPID, TENANT, World};
-use crate::principal::{ReadCalls, SendNotices};
-use crate::submit_notice::{self, Envelope, NoticeRequest};
-use crate::{cancel_leftovers, do_not_call, submit_captcha};
+use crate::notices;
+use crate::notices::submit::{Envelope, NoticeRequest};
+use crate::system;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use yunling_domain::AccountId;
@@ -95,7 +97,7 @@ async fn a_campaign_is_kept_as_long_as_the_records_of_its_account() {
     let kept = TENANT.replace("    name: Demo\n", "    name: Demo\n    cdr_keep_days: 2\n");
     world.apply(&kept).await.unwrap();
     assert_eq!(expire::run(&world.app).await.unwrap(), 0, "its call's record is there");
-    assert_eq!(crate::expire_cdrs::run(&world.app).await.unwrap(), 1);
+    assert_eq!(crate::cdrs::expire(&world.app).await.unwrap(), 1);
     assert_eq!(expire::run(&world.app).await.unwrap(), 1);
     assert_eq!(expire::run(&world.app).await.unwrap(), 0);
     let gone = get::run(&world.app, &world.caller::<ReadCalls>(), &id).await.unwrap_err();
@@ -112,10 +114,10 @@ async fn what_a_deleted_account_left_unfinished_is_cancelled_and_goes_in_the_end
     started(&world, &definition(), &list_of(2)).await;
     let paused = started(&world, &definition(), &list_of(3)).await;
     changed(&world, &paused, Change::Pause).await;
-    assert_eq!(cancel_leftovers::run(&world.app).await.unwrap(), 0, "its account is there");
+    assert_eq!(system::cancel_leftovers(&world.app).await.unwrap(), 0, "its account is there");
     world.prune("set: tenant.yaml\naccounts: []\n").await.unwrap();
-    assert_eq!(cancel_leftovers::run(&world.app).await.unwrap(), 3);
-    assert_eq!(cancel_leftovers::run(&world.app).await.unwrap(), 0);
+    assert_eq!(system::cancel_leftovers(&world.app).await.unwrap(), 3);
+    assert_eq!(system::cancel_leftovers(&world.app).await.unwrap(), 0);
     while fed(&world).await.live > 0 {}
     assert_eq!(expire::run(&world.app).await.unwrap(), 0, "it was deleted just now");
     let keep_days = i64::from(world.app.settings().recordings.keep_days);
@@ -123,13 +125,13 @@ async fn what_a_deleted_account_left_unfinished_is_cancelled_and_goes_in_the_end
     assert_eq!(expire::run(&world.app).await.unwrap(), 3);
 }
 
-async fn notice(world: &World, to: &str) -> Result<submit_notice::Accepted, Refusal> {
+async fn notice(world: &World, to: &str) -> Result<notices::submit::Accepted, Refusal> {
     let body = json!({
         "appid": APPID, "to": to, "contents": [{ "type": "digits", "content": "1" }],
     });
     let request = NoticeRequest::from_body(body.to_string().as_bytes())?;
     let caller = world.caller::<SendNotices>();
-    submit_notice::run(&world.app, &caller, &request, Envelope::default()).await
+    notices::submit(&world.app, &caller, &request, Envelope::default()).await
 }
 
 #[tokio::test]
@@ -141,8 +143,8 @@ async fn whoever_is_on_the_list_gets_no_notice_and_still_the_code_that_was_asked
     assert_eq!(refusal.code, DO_NOT_CALL);
     notice(&world, "13800100002").await.unwrap();
     let body = json!({ "appid": APPID, "to": "13800100001", "code": "1234" }).to_string();
-    let captcha = submit_captcha::CaptchaRequest::from_body(body.as_bytes()).unwrap();
-    submit_captcha::run(&world.app, &caller, &captcha, Envelope::default()).await.unwrap();
+    let captcha = notices::captcha::CaptchaRequest::from_body(body.as_bytes()).unwrap();
+    notices::submit_captcha(&world.app, &caller, &captcha, Envelope::default()).await.unwrap();
     do_not_call::remove::run(&world.app, &caller, "13800100001").await.unwrap();
     notice(&world, "13800100001").await.unwrap();
 }

@@ -1,7 +1,7 @@
 //! Deletes campaigns whose time is over, by the rule of their calls' records. The do-not-call list
 //! has no end.
 
-use crate::{App, expire_cdrs};
+use crate::{App, cdrs};
 use yunling_domain::{AccountId, Micros, RequestId};
 use yunling_store::campaigns::platform_side::{finished_before, purge, purge_rows};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
@@ -17,7 +17,7 @@ const TURN: u32 = 100;
 /// The database cannot be read or written.
 pub async fn run(app: &App) -> Result<u64, StoreError> {
     let mut deleted = 0;
-    for (account, before) in expire_cdrs::ends(app).await? {
+    for (account, before) in cdrs::retention::ends(app).await? {
         deleted += of_account(app, &account, before).await?;
     }
     Ok(deleted)

@@ -3,7 +3,7 @@
 //! it holds nothing in memory, so a crash between any two steps loses and doubles nothing.
 
 use super::{recur, settle};
-use crate::{App, callee_facts};
+use crate::{App, compliance};
 use std::collections::{HashMap, HashSet};
 use yunling_domain::batch::{self, Backlog};
 use yunling_domain::campaign::{
@@ -179,14 +179,17 @@ impl Known {
             numbers.iter().map(|number| number.to_number.as_str()).collect();
         let listed = do_not_call::among(connection, account, &callees).await?;
         let mut past =
-            callee_facts::past(connection, account, &callees, Caps::known_since(now)).await?;
+            compliance::callee_caps::past(connection, account, &callees, Caps::known_since(now))
+                .await?;
         if campaign.rules.lines.sticky {
             for days in STICKY_DAYS {
                 callees.retain(|to| {
                     past.get(*to).into_iter().flatten().all(|call| call.from.is_none())
                 });
                 let since = now.plus_days(-days);
-                past.extend(callee_facts::past(connection, account, &callees, since).await?);
+                past.extend(
+                    compliance::callee_caps::past(connection, account, &callees, since).await?,
+                );
             }
         }
         Ok(Self { listed, past, pool })

@@ -1,8 +1,8 @@
 //! One campaign of an account, with its counts.
 
 use super::{FINISHED_URL, not_found};
-use crate::callback_urls;
-use crate::principal::{Granted, ReadCalls, ScopeKind};
+use crate::auth::{Granted, ReadCalls, ScopeKind};
+use crate::callbacks;
 use crate::{App, Refusal};
 use yunling_domain::RequestId;
 use yunling_domain::campaign::CampaignContents;
@@ -58,13 +58,14 @@ pub(super) async fn view<S: ScopeKind>(
     let url = |name: &str| urls.get(name).and_then(|url| url.as_str()).map(str::to_owned);
     let directory = app.directory();
     let application = directory.application(caller.account(), &progress.campaign.application);
-    let resolved = callback_urls::resolve(&urls, UrlSource::Notice, application.map(AsRef::as_ref));
+    let resolved =
+        callbacks::urls::resolve(&urls, UrlSource::Notice, application.map(AsRef::as_ref));
     Ok(CampaignView {
         inherited_cdr_url: resolved.and_then(|(url, source)| source.map(|_| url)),
         progress,
         contents,
         userdata: request.accepted.userdata,
-        cdr_url: callback_urls::explicit(&urls, UrlSource::Notice),
+        cdr_url: callbacks::urls::explicit(&urls, UrlSource::Notice),
         finished_url: url(FINISHED_URL),
     })
 }

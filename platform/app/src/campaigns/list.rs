@@ -1,6 +1,6 @@
 //! Campaigns of an account, newest first.
 
-use crate::principal::{Granted, ReadCalls};
+use crate::auth::{Granted, ReadCalls};
 use crate::{App, Refusal};
 use yunling_domain::RequestId;
 use yunling_store::campaigns::{self, Progress};

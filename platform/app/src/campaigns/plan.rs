@@ -5,7 +5,7 @@
 use super::change::first_fire;
 use super::feed::{Known, pool, rules_of};
 use super::{get, not_found};
-use crate::principal::{Granted, ReadCalls};
+use crate::auth::{Granted, ReadCalls};
 use crate::{App, Refusal};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,7 +14,7 @@ use yunling_domain::policy::{self, CalleeFacts, Facts};
 use yunling_domain::{Micros, Number, RequestId};
 use yunling_store::campaigns::{self, Campaign, DueNumber};
 
-use crate::directory::Application;
+use crate::config::directory::Application;
 
 /// Numbers that are looked at at once.
 const PAGE: u64 = 500;

@@ -5,9 +5,9 @@ use super::change::first_fire;
 use super::definition::{self, Checked, Definition};
 use super::get::{CampaignView, view};
 use super::not_found;
-use crate::field_text::FieldText;
-use crate::principal::{Granted, SendNotices};
-use crate::{App, Refusal, submit_notice};
+use crate::auth::{Granted, SendNotices};
+use crate::requests::fields::FieldText;
+use crate::{App, Refusal, notices};
 use yunling_domain::RequestId;
 use yunling_domain::error_code::{CONFLICT, UNKNOWN_APPLICATION};
 use yunling_store::audit::{self, AuditEntry};
@@ -85,7 +85,7 @@ fn check(
     let account =
         directory.account(caller.account()).ok_or_else(|| Refusal::new(UNKNOWN_APPLICATION))?;
     let appid = FieldText::Text(definition.appid.clone());
-    let application = submit_notice::application(account, &appid)?;
+    let application = notices::submit::application(account, &appid)?;
     let fixed = |field: &str| {
         let detail = "it cannot be changed any more: send it as it is, or make another campaign";
         Refusal::field(CONFLICT, field, detail)

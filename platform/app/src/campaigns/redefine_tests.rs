@@ -7,8 +7,8 @@ use super::tests::{
     DAY_MS, changed, definition, end, fed, list_of, made, queued, read, retry, started,
 };
 use super::*;
+use crate::auth::SendNotices;
 use crate::fakes::World;
-use crate::principal::SendNotices;
 use yunling_domain::campaign::CallResult;
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT};
 

@@ -1,7 +1,7 @@
 //! What came of a campaign.
 
 use super::{get, not_found};
-use crate::principal::{Granted, ReadCalls};
+use crate::auth::{Granted, ReadCalls};
 use crate::{App, Refusal};
 use yunling_domain::campaign::{CallResult, REJECTED_HEADS};
 use yunling_domain::{Micros, RequestId, csv};

@@ -6,10 +6,11 @@ use super::feed::{self, Fed};
 use super::get::CampaignView;
 use super::plan::Fate;
 use super::*;
+use crate::auth::{ReadCalls, SendNotices};
+use crate::cdrs;
+use crate::conversations;
+use crate::conversations::finish_call::AttemptFacts;
 use crate::fakes::{ACCOUNT, APPID, TENANT, World};
-use crate::finish_call::{self, AttemptFacts};
-use crate::get_cdr;
-use crate::principal::{ReadCalls, SendNotices};
 use std::collections::BTreeMap;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::campaign::{CallResult, Caps, NumberResult, Rule};
@@ -140,7 +141,7 @@ pub(super) async fn end(world: &World, attempt: Attempt, result: CallResult, rul
         traceparent: None,
         attempt,
     };
-    assert!(finish_call::run(&world.app, facts, &outcome(result), &[]).await.unwrap());
+    assert!(conversations::finish_call(&world.app, facts, &outcome(result), &[]).await.unwrap());
 }
 
 /// The world's clock begins at 14:00 on Tuesday, 2026-11-24, in Shanghai.
@@ -279,7 +280,7 @@ async fn a_number_without_a_line_goes_back_and_nothing_is_told() {
     end(&world, out, CallResult::PutBack, Some("queue_max_wait")).await;
     let reading = world.caller::<ReadCalls>();
     let page = yunling_store::PageRequest { after: None, limit: 10 };
-    let calls = crate::list_request_calls::run(&world.app, &reading, &id, &page).await.unwrap();
+    let calls = crate::notices::list_calls(&world.app, &reading, &id, &page).await.unwrap();
     assert!(calls.rows.is_empty(), "no record of a call that was none");
     world.clock.advance_ms(60_000);
     assert_eq!(fed(&world).await.queued, 1, "it is called after all");
@@ -287,7 +288,7 @@ async fn a_number_without_a_line_goes_back_and_nothing_is_told() {
     end(&world, again, CallResult::Refused, Some("destination_class")).await;
     fed(&world).await;
     assert_eq!(counts(&read(&world, &id).await), BTreeMap::from([("refused", 1)]));
-    let calls = crate::list_request_calls::run(&world.app, &reading, &id, &page).await.unwrap();
+    let calls = crate::notices::list_calls(&world.app, &reading, &id, &page).await.unwrap();
     assert_eq!(calls.rows.len(), 1, "what the gate refused for good is told");
     let rows = report::numbers(&world.app, &reading, &id, None, 10).await.unwrap();
     assert_eq!(rows[0].rule.as_deref(), Some("destination_class"), "and stands with the number");
@@ -319,7 +320,7 @@ async fn a_call_record_has_the_rows_own_userdata_or_else_the_campaigns() {
         let call = attempt.queued.call_id.clone();
         end(&world, attempt, result, Some("destination_class")).await;
         fed(&world).await;
-        let record = get_cdr::run(&world.app, &world.caller::<ReadCalls>(), call.as_str()).await;
+        let record = cdrs::get(&world.app, &world.caller::<ReadCalls>(), call.as_str()).await;
         assert_eq!(record.unwrap().user_data, expected);
     }
 }
@@ -387,7 +388,9 @@ async fn caps_hold_across_campaigns_and_the_list_across_all() {
     let second = started(&world, &capped, &list_of(3)).await;
     assert_eq!(fed(&world).await.queued, 1, "two of them have had their call of the day");
     let changing = world.caller::<SendNotices>();
-    crate::do_not_call::add::run(&world.app, &changing, "13800000002", "").await.unwrap();
+    crate::compliance::do_not_call::add::run(&world.app, &changing, "13800000002", "")
+        .await
+        .unwrap();
     let out = queued(&world, &second).await.pop().unwrap();
     assert_eq!(out.queued.rule.as_deref(), Some("do_not_call"), "what waits for a line is stopped");
     end(&world, out, CallResult::PutBack, Some("do_not_call")).await;
@@ -407,7 +410,9 @@ async fn a_dry_run_tells_what_would_happen_and_changes_nothing() {
     let list = "number,amount\n13800000001,1\n13800000002,1\n+442071234567,1\n+85221234567,1\n";
     let id = made(&world, &definition(), list).await;
     let (changing, reading) = (world.caller::<SendNotices>(), world.caller::<ReadCalls>());
-    crate::do_not_call::add::run(&world.app, &changing, "13800000002", "").await.unwrap();
+    crate::compliance::do_not_call::add::run(&world.app, &changing, "13800000002", "")
+        .await
+        .unwrap();
     let plan = plan::run(&world.app, &reading, &id).await.unwrap();
     assert_eq!((plan.waiting, plan.now), (4, 1));
     assert_eq!(plan.never, BTreeMap::from([("do_not_call", 1)]));

@@ -8,8 +8,8 @@ use super::tests::{
     DAY_MS, changed, definition, end, fed, list_of, made, queued, read, retry, started, take,
 };
 use super::*;
+use crate::auth::{ReadCalls, SendNotices};
 use crate::fakes::{TENANT, World};
-use crate::principal::{ReadCalls, SendNotices};
 use yunling_domain::campaign::{CallResult, NumberResult, RestRule};
 use yunling_domain::error_code::CONFLICT;
 use yunling_store::campaigns::{CampaignState, ListKind};

@@ -1,9 +1,10 @@
 //! Takes a list of a campaign's numbers, a CSV file. It replaces the one before, or adds to it.
 
 use super::not_found;
-use crate::principal::{Granted, SendNotices};
-use crate::submit_batch::BatchPlace;
-use crate::{App, Refusal, background, list_text};
+use crate::auth::{Granted, SendNotices};
+use crate::batches::submit::BatchPlace;
+use crate::requests::list_text;
+use crate::{App, Refusal, background};
 use std::sync::Arc;
 use yunling_domain::campaign::{Roster, read_roster};
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, INTERNAL, QUEUE_FULL};

@@ -1,6 +1,6 @@
 //! An attempt at a piece of background work.
 
-use super::standing::{self, Failure};
+use super::failure_policy::{self, Failure};
 use crate::App;
 use yunling_domain::Micros;
 use yunling_store::jobs::{self, Failing, Outcome, Run, Work};
@@ -101,7 +101,8 @@ async fn begin(app: &App, run: &Run) -> Result<bool, StoreError> {
     let run = run.clone();
     let writing = app.store().writer().write(Lane::Live, move |tx| {
         Box::pin(async move {
-            if jobs::find(tx, &run.work).await?.is_some_and(|known| standing::is_held(&known)) {
+            if jobs::find(tx, &run.work).await?.is_some_and(|known| failure_policy::is_held(&known))
+            {
                 return Ok(false);
             }
             jobs::begin(tx, &run).await.map(|()| true)
@@ -157,7 +158,7 @@ pub(super) async fn note_end(
         return Ok(None);
     };
     let known = jobs::find(tx, &run.work).await?;
-    let failing = standing::after(known, id, run.work.clone(), failure, now);
+    let failing = failure_policy::after(known, id, run.work.clone(), failure, now);
     jobs::put(tx, &failing).await?;
     Ok(Some(failing))
 }
@@ -172,7 +173,7 @@ pub(super) fn tell(failing: &Failing) {
         queue,
         payload = %failing.work.payload,
         attempts = failing.attempts,
-        held = standing::is_held(failing),
+        held = failure_policy::is_held(failing),
         error = failing.error,
         "a job was given up: see GET /api/v1/jobs/dead-letters"
     );

@@ -6,19 +6,20 @@
 //! which an operator looks at, has tried again or deletes.
 
 mod attempt;
-mod letters;
+pub(crate) mod failure_policy;
 mod schedules;
 mod settle;
-mod standing;
 
 use parking_lot::Mutex;
 use std::collections::HashSet;
 
 pub use attempt::{Trouble, Unfinished, attempt};
-pub use letters::{delete, list, try_again};
+pub use failure_policy::is_held;
 pub use schedules::list as list_schedules;
 pub use settle::{leave, settle_earlier, settle_lost};
-pub use standing::is_held;
+
+/// The queue that exports are listed under.
+pub const EXPORTS_QUEUE: &str = "exports";
 
 /// What this process has begun.
 #[derive(Default)]

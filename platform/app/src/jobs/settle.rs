@@ -1,7 +1,7 @@
 //! Work that was begun and whose end nobody noted.
 
 use super::attempt::{fresh_id, note_end, tell};
-use super::standing::Failure;
+use super::failure_policy::Failure;
 use crate::App;
 use yunling_store::jobs::{self, Run};
 use yunling_store::{Lane, StoreError};

@@ -1,8 +1,9 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 use super::*;
-use crate::exports;
+use crate::auth::{Operator, ReadCalls};
+use crate::cdrs::exports;
 use crate::fakes::{TENANT, World};
-use crate::principal::{Operator, ReadCalls};
+use crate::system::dead_letters::{delete, list, try_again};
 use serde_json::json;
 use std::time::Duration;
 use yunling_domain::{ApplicationId, Micros};

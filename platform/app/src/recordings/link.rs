@@ -1,6 +1,7 @@
 //! Links to recordings, signed: whoever has one can listen without credentials, until it expires.
 
-use crate::{App, Refusal, signed_link};
+use crate::secrets::signed_link;
+use crate::{App, Refusal};
 use yunling_domain::RecordingId;
 use yunling_store::recordings::Recording;
 

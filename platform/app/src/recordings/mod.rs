@@ -9,8 +9,10 @@
 mod begin;
 mod desk;
 mod expire;
+pub mod get;
 mod keep;
 mod link;
+pub mod list;
 mod move_out;
 mod open;
 mod publish;
@@ -20,11 +22,13 @@ mod settle;
 pub use begin::{NotBegun, Place, begin};
 pub(crate) use desk::RecordingDesk;
 pub use expire::expire;
+pub use get::get;
 pub use keep::keep;
 pub use link::{check as check_link, fresh as fresh_link};
+pub use list::list;
 pub use move_out::{move_leftovers, move_out};
 pub use open::{Sound, open};
-pub use publish::{End, facts, of_conversation, publish};
+pub use publish::{End, RecordingFacts, facts, of_conversation, publish};
 pub use settle::{Found, settle, settle_late};
 
 #[cfg(test)]

@@ -1,12 +1,22 @@
 use super::{link, move_out};
 use crate::App;
-use crate::finish_conversation::RecordingFacts;
 use serde_json::json;
 use yunling_domain::{AccountId, ConversationId, RecordingId};
 use yunling_store::deliveries::UrlSource;
 use yunling_store::deliveries::{self, NewDelivery};
 use yunling_store::recordings::{self, Recording, RecordingEnd, RecordingState};
 use yunling_store::{Lane, StoreError};
+
+/// What is known of a recording.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct RecordingFacts {
+    /// Its identifier.
+    pub id: RecordingId,
+    /// Where it can be had; nothing where that took too long.
+    pub url: Option<String>,
+    /// Its length.
+    pub duration_s: Option<u64>,
+}
 
 /// What the engine says of a recording that is over.
 #[derive(Debug, Clone, PartialEq, Eq)]

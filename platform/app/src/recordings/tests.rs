@@ -1,10 +1,12 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 use super::*;
+use crate::auth::Dial;
+use crate::click_to_call;
+use crate::click_to_call::submit::ClickRequest;
+use crate::conversations;
+use crate::conversations::finish::{ConversationFacts, LegRecord};
 use crate::fakes::{ACCOUNT, APPID, TENANT, World};
-use crate::finish_conversation::{self, ConversationFacts, LegRecord};
 use crate::ports::{Bytes, Coming, ObjectError, Objects};
-use crate::principal::Dial;
-use crate::submit_click::{self, ClickRequest};
 use parking_lot::Mutex;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -296,9 +298,9 @@ async fn clicked(world: &World) -> ConversationFacts {
     let body = br#"{"action":"click2call","caller":"13800100001","callee":"13800100002"}"#;
     let request = ClickRequest::from_body(None, body).unwrap();
     let (caller, application) = (world.caller::<Dial>(), ApplicationId::new(APPID));
-    let envelope = submit_click::Envelope::default();
-    let taken = submit_click::run(&world.app, &caller, &application, &request, envelope);
-    let submit_click::Accepted { conversation, request, .. } = taken.await.unwrap();
+    let envelope = click_to_call::submit::Envelope::default();
+    let taken = click_to_call::submit(&world.app, &caller, &application, &request, envelope);
+    let click_to_call::submit::Accepted { conversation, request, .. } = taken.await.unwrap();
     let at = world.app.clock().now();
     let leg = LegRecord {
         party: Party::CALLER,
@@ -352,7 +354,7 @@ async fn a_recording_whose_end_was_not_noted_is_settled() {
     std::fs::write(part, [0; 44 + 32_000]).unwrap();
     std::fs::write(&talking.file, [0; 44 + 32_000]).unwrap();
     for (_, facts) in &begun_of[..3] {
-        assert!(finish_conversation::run(&world.app, facts, &[]).await.unwrap());
+        assert!(conversations::finish(&world.app, facts, &[]).await.unwrap());
     }
     world.clock.advance_ms(59_000);
     let settings = world.app.settings().clone();

@@ -3,12 +3,15 @@
 //! *Sealed*: trunk passwords and webhook secrets, which we must be able to use (AES-256-GCM under
 //! `secret.key`). Neither form, nor [`Plain`], ever prints what it holds.
 
+pub(crate) mod key_check;
 mod keyring;
 mod password;
 mod sealed;
+pub(crate) mod signed_link;
 mod token;
 mod webhook;
 
+pub(crate) use key_check::check_key;
 pub use keyring::{KeyFileError, Keyring};
 pub use password::PasswordHash;
 pub use sealed::{Sealed, UnsealError};

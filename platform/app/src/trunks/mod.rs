@@ -2,12 +2,16 @@
 //! they carry, what became of them. In memory, of this process; the gate reads it for every call.
 
 mod counts;
+pub mod drain;
+pub mod list;
 mod messages;
 
 pub use counts::Counts;
+pub use drain::drain;
+pub use list::list;
 pub use messages::TrunkMessage;
 
-use crate::directory::{Directory, Trunk};
+use crate::config::directory::{Directory, Trunk};
 use crate::ports::TrunkLoads;
 use arc_swap::ArcSwap;
 use counts::Tally;

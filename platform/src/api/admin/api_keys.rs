@@ -6,8 +6,8 @@ use poem::web::Data;
 use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Enum, Object, OpenApi};
-use yunling_app::principal::{ManageKeys, Scope};
-use yunling_app::{App, Refusal, mint_api_key, revoke_api_key};
+use yunling_app::auth::{ManageKeys, Scope};
+use yunling_app::{App, Refusal, accounts};
 use yunling_store::credentials::{self, Credential};
 
 use super::Problem;
@@ -200,7 +200,7 @@ impl ApiKeysApi {
         let scopes: BTreeSet<Scope> = body.0.scopes.iter().copied().map(Scope::from).collect();
         let addresses = body.0.allowed_addresses.as_deref().unwrap_or_default();
         let minted =
-            mint_api_key::run(&app, &caller.0, &body.0.label, &scopes, addresses, key).await?;
+            accounts::mint_api_key(&app, &caller.0, &body.0.label, &scopes, addresses, key).await?;
         Ok(OnceAnswer::of(minted, |minted| {
             let key = minted.key.expose().to_owned();
             MintedAnswer::Minted(Json(MintedApiKey { id: minted.id, key }))
@@ -253,7 +253,7 @@ impl ApiKeysApi {
         #[oai(name = "keyId")]
         key_id: Path<String>,
     ) -> Result<RevokedAnswer, Problem> {
-        revoke_api_key::run(&app, &caller.0, &key_id.0).await?;
+        accounts::revoke_api_key(&app, &caller.0, &key_id.0).await?;
         Ok(RevokedAnswer::Revoked)
     }
 }

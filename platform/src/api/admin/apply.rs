@@ -6,8 +6,9 @@ use poem_openapi::payload::Json;
 use poem_openapi::types::Any;
 use poem_openapi::{Object, OpenApi};
 use serde_json::Value;
-use yunling_app::apply::{self, Minted, Options, Plan};
-use yunling_app::documents::DocumentFile;
+use yunling_app::config::documents::DocumentFile;
+use yunling_app::provisioning::apply;
+use yunling_app::provisioning::apply::{Minted, Options, Plan};
 use yunling_app::{App, Refusal};
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 

@@ -7,7 +7,7 @@ use poem::{Request, RequestBody, Result};
 use poem_openapi::payload::{Binary, Payload as _};
 use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
-use yunling_app::import_media::Place;
+use yunling_app::media::import::Place;
 use yunling_app::{App, Refusal};
 use yunling_domain::error_code::{BODY_TOO_LARGE, INTERNAL};
 

@@ -6,8 +6,8 @@ use poem_openapi::payload::Json;
 use poem_openapi::types::Any;
 use poem_openapi::{Object, OpenApi};
 use serde_json::Value;
-use yunling_app::principal::ReadAudit;
-use yunling_app::{App, list_audit};
+use yunling_app::auth::ReadAudit;
+use yunling_app::{App, system};
 use yunling_domain::AccountId;
 use yunling_store::Page;
 use yunling_store::audit::{AuditFilter, Logged};
@@ -110,7 +110,7 @@ impl AuditApi {
         let at = range(since.0.as_deref(), until.0.as_deref())?;
         let filter = AuditFilter { who: who.0, action: action.0, object: object.0, at };
         let page = page(limit.0, cursor.0.as_deref())?;
-        let found = list_audit::run(&app, &caller.0, &filter, &page).await?;
+        let found = system::list_audit(&app, &caller.0, &filter, &page).await?;
         Ok(Json(AuditPage::of(found, AuditEntry::of)))
     }
 
@@ -151,7 +151,8 @@ impl AuditApi {
         let filter = AuditFilter { who: who.0, action: action.0, object: object.0, at };
         let page = page(limit.0, cursor.0.as_deref())?;
         let account = account_sid.0.map(AccountId::new);
-        let found = list_audit::of_all(&app, &operator.0, account.as_ref(), &filter, &page).await?;
+        let found =
+            system::audit::of_all(&app, &operator.0, account.as_ref(), &filter, &page).await?;
         Ok(Json(AuditPage::of(found, AuditEntry::with_account)))
     }
 }

@@ -4,10 +4,11 @@ use poem::web::Data;
 use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
-use yunling_app::change_batch::{self, Change};
-use yunling_app::get_batch::{self, BatchView};
-use yunling_app::principal::{ReadCalls, SendNotices};
-use yunling_app::{App, list_batches};
+use yunling_app::App;
+use yunling_app::auth::{ReadCalls, SendNotices};
+use yunling_app::batches;
+use yunling_app::batches::change::Change;
+use yunling_app::batches::get::BatchView;
 use yunling_domain::RequestId;
 use yunling_domain::batch::BatchOutcome;
 
@@ -133,7 +134,7 @@ impl BatchesApi {
         cursor: Query<Option<String>>,
     ) -> Result<Json<BatchPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;
-        let found = list_batches::run(&app, &caller.0, &page).await?;
+        let found = batches::list(&app, &caller.0, &page).await?;
         Ok(Json(BatchPage {
             batches: found.rows.into_iter().map(Batch::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -159,7 +160,7 @@ impl BatchesApi {
         #[oai(name = "batchId")]
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {
-        let view = get_batch::run(&app, &caller.0, &RequestId::new(batch_id.0)).await?;
+        let view = batches::get(&app, &caller.0, &RequestId::new(batch_id.0)).await?;
         Ok(Json(view.into()))
     }
 
@@ -234,5 +235,5 @@ async fn changed(
     id: String,
     change: Change,
 ) -> Result<Json<Batch>, Problem> {
-    Ok(Json(change_batch::run(app, &caller.0, &RequestId::new(id), change).await?.into()))
+    Ok(Json(batches::change(app, &caller.0, &RequestId::new(id), change).await?.into()))
 }

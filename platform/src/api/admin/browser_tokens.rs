@@ -5,8 +5,9 @@ use poem_openapi::param::Path;
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::App;
-use yunling_app::browser_token::{self, Wish};
-use yunling_app::principal::Dial;
+use yunling_app::accounts::browser_token;
+use yunling_app::accounts::browser_token::Wish;
+use yunling_app::auth::Dial;
 use yunling_domain::ApplicationId;
 
 use super::Problem;

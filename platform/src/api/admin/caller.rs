@@ -11,10 +11,10 @@ use poem::http::header::AUTHORIZATION;
 use poem::{Request, RequestBody, Result};
 use poem_openapi::registry::{MetaSecurityScheme, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
-use yunling_app::directory::CredentialKind;
-use yunling_app::principal::{
+use yunling_app::auth::{
     AuthFailure, Granted, Operator, Principal, ScopeKind, SignedIn, authenticate_basic,
 };
+use yunling_app::config::directory::CredentialKind;
 use yunling_app::secrets::Plain;
 use yunling_app::{App, Refusal};
 use yunling_domain::error_code::{INTERNAL, SCOPE_MISSING, UNAUTHORIZED};

@@ -6,9 +6,10 @@ use poem_openapi::payload::Json;
 use poem_openapi::types::Any;
 use poem_openapi::{Object, OpenApi};
 use serde_json::Value;
-use yunling_app::get_call::{self, CallView};
-use yunling_app::principal::ReadCalls;
-use yunling_app::{App, Refusal, get_conversation_sip, list_calls};
+use yunling_app::auth::ReadCalls;
+use yunling_app::cdrs;
+use yunling_app::cdrs::get_call::CallView;
+use yunling_app::{App, Refusal, conversations};
 use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER, INTERNAL};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ApplicationId, CallId, ConversationId, Number, RequestId};
@@ -247,7 +248,7 @@ impl CallsApi {
             started: range(since.0.as_deref(), until.0.as_deref())?,
         };
         let page = page(limit.0, cursor.0.as_deref())?;
-        let found = list_calls::run(&app, &caller.0, &filter, &page).await?;
+        let found = cdrs::list_calls(&app, &caller.0, &filter, &page).await?;
         Ok(Json(CallPage {
             calls: found.rows.into_iter().map(Call::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -271,7 +272,7 @@ impl CallsApi {
         #[oai(name = "callId")]
         call_id: Path<String>,
     ) -> Result<Json<Call>, Problem> {
-        Ok(Json(match get_call::run(&app, &caller.0, &CallId::new(call_id.0)).await? {
+        Ok(Json(match cdrs::get_call(&app, &caller.0, &CallId::new(call_id.0)).await? {
             CallView::Live(attempt) => (*attempt).into(),
             CallView::Ended(record) => (*record).into(),
         }))
@@ -296,9 +297,9 @@ impl CallsApi {
         conversation_id: Path<String>,
     ) -> Result<Json<Conversation>, Problem> {
         let id = ConversationId::new(conversation_id.0);
-        let story = get_call::story(&app, &caller.0, &id).await?;
+        let story = cdrs::get_call::story(&app, &caller.0, &id).await?;
         let events = story.iter().map(TimelineEvent::of).collect::<Result<_, _>>()?;
-        let is_kept = get_conversation_sip::is_kept(&app, &caller.0, &id).await?;
+        let is_kept = conversations::get_sip::is_kept(&app, &caller.0, &id).await?;
         let sip = is_kept.then(|| super::conversations::sip_path(&id));
         Ok(Json(Conversation { conversation_id: id.to_string(), events, sip }))
     }

@@ -4,9 +4,10 @@ use poem::web::Data;
 use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
-use yunling_app::exports::{self, ExportOrder};
-use yunling_app::principal::{ReadCalls, ResendDeliveries};
-use yunling_app::{App, Refusal, get_cdr, list_cdrs, push_cdrs};
+use yunling_app::auth::{ReadCalls, ResendDeliveries};
+use yunling_app::cdrs::exports;
+use yunling_app::cdrs::exports::ExportOrder;
+use yunling_app::{App, Refusal, cdrs};
 use yunling_domain::cdr::{CdrLegObject, CdrObject};
 use yunling_domain::error_code::{BAD_PARAMETER, MISSING_PARAMETER};
 use yunling_store::PageRequest;
@@ -247,7 +248,7 @@ impl CdrsApi {
         };
         let filter = conditions.filter()?;
         let (page, skip) = counted(limit.0, cursor.0.as_deref(), page_no.0, page_size.0)?;
-        let found = list_cdrs::run(&app, &caller.0, &filter, &page, skip).await?;
+        let found = cdrs::search(&app, &caller.0, &filter, &page, skip).await?;
         Ok(Json(CdrPage {
             cdrs: found.records.into_iter().map(CallDetailRecord::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -273,7 +274,7 @@ impl CdrsApi {
         #[oai(name = "cdrId")]
         cdr_id: Path<String>,
     ) -> Result<Json<CallDetailRecord>, Problem> {
-        Ok(Json(get_cdr::run(&app, &caller.0, &cdr_id.0).await?.into()))
+        Ok(Json(cdrs::get(&app, &caller.0, &cdr_id.0).await?.into()))
     }
 
     /// Push a call detail record again
@@ -295,7 +296,7 @@ impl CdrsApi {
         #[oai(name = "cdrId")]
         cdr_id: Path<String>,
     ) -> Result<Json<CdrPushed>, Problem> {
-        let callbacks = push_cdrs::one(&app, &caller.0, &cdr_id.0).await?;
+        let callbacks = cdrs::push::one(&app, &caller.0, &cdr_id.0).await?;
         Ok(Json(CdrPushed { callbacks: Some(callbacks), export: None }))
     }
 
@@ -322,7 +323,7 @@ impl CdrsApi {
         let key = keyed(&idempotency_key, "", &body.0)?;
         let request = body.0;
         if let Some(ids) = request.ids {
-            let pushed = push_cdrs::these(&app, &caller.0, &ids, key).await?;
+            let pushed = cdrs::push::these(&app, &caller.0, &ids, key).await?;
             return Ok(OnceAnswer::of(pushed, |callbacks| {
                 Json(CdrPushed { callbacks: Some(callbacks), export: None })
             }));

@@ -1,7 +1,7 @@
 //! What `If-Match` and `If-None-Match` ask for (RFC 9110 §13.1).
 
 use yunling_app::Refusal;
-use yunling_app::condition::Condition;
+use yunling_app::requests::condition::Condition;
 use yunling_domain::error_code::BAD_PARAMETER;
 
 /// Both headers as they came.

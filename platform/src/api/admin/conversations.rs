@@ -5,8 +5,9 @@ use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::{Binary, Json, PlainText};
 use poem_openapi::{ApiResponse, Enum, Object, OpenApi, ResponseContent};
 use yunling_app::App;
-use yunling_app::get_conversation_sip::{self, Viewer};
-use yunling_app::principal::ReadCalls;
+use yunling_app::auth::ReadCalls;
+use yunling_app::conversations;
+use yunling_app::conversations::get_sip::Viewer;
 use yunling_domain::sip_trace::{self, Direction, SipTrace, Start, ladder, pcap};
 use yunling_domain::{AccountId, ConversationId};
 
@@ -214,7 +215,7 @@ impl ConversationsApi {
         format: Query<Option<Format>>,
     ) -> Result<Shown, Problem> {
         let id = ConversationId::new(conversation_id.0);
-        let trace = get_conversation_sip::run(&app, &caller.0, &id, Viewer::Tenant).await?;
+        let trace = conversations::get_sip(&app, &caller.0, &id, Viewer::Tenant).await?;
         Ok(Shown::of(&trace, format.0.unwrap_or_default()))
     }
 
@@ -243,7 +244,7 @@ impl ConversationsApi {
     ) -> Result<Shown, Problem> {
         let id = ConversationId::new(conversation_id.0);
         let caller = operator.0.in_account::<ReadCalls>(AccountId::new(account_sid.0));
-        let trace = get_conversation_sip::run(&app, &caller, &id, Viewer::Operator).await?;
+        let trace = conversations::get_sip(&app, &caller, &id, Viewer::Operator).await?;
         Ok(Shown::of(&trace, format.0.unwrap_or_default()))
     }
 }

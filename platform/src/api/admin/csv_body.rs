@@ -7,7 +7,7 @@ use poem::{Body, Request, RequestBody, Result};
 use poem_openapi::payload::{Payload as _, PlainText};
 use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
-use yunling_app::submit_batch::BatchPlace;
+use yunling_app::batches::submit::BatchPlace;
 use yunling_app::{App, Refusal};
 use yunling_domain::AccountId;
 

@@ -4,8 +4,8 @@ use poem::web::Data;
 use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{Enum, Object, OpenApi};
-use yunling_app::principal::{ReadDeliveries, ResendDeliveries};
-use yunling_app::{App, Refusal, get_delivery, list_deliveries, resend_delivery};
+use yunling_app::auth::{ReadDeliveries, ResendDeliveries};
+use yunling_app::{App, Refusal, callbacks};
 use yunling_domain::ConversationId;
 use yunling_domain::error_code::MISSING_PARAMETER;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
@@ -223,7 +223,7 @@ impl DeliveriesApi {
             failing: failing.0.unwrap_or(false),
         };
         let page = page(limit.0, cursor.0.as_deref())?;
-        let found = list_deliveries::run(&app, &caller.0, &filter, &page).await?;
+        let found = callbacks::list(&app, &caller.0, &filter, &page).await?;
         Ok(Json(DeliveryPage {
             deliveries: found.rows.into_iter().map(CallbackDelivery::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -247,7 +247,7 @@ impl DeliveriesApi {
         #[oai(name = "deliveryId")]
         delivery_id: Path<String>,
     ) -> Result<Json<CallbackDelivery>, Problem> {
-        let found = get_delivery::run(&app, &caller.0, &delivery_id.0).await?;
+        let found = callbacks::get(&app, &caller.0, &delivery_id.0).await?;
         Ok(Json(CallbackDelivery::with_attempts(found)))
     }
 
@@ -270,7 +270,7 @@ impl DeliveriesApi {
         delivery_id: Path<String>,
     ) -> Result<Json<Resent>, Problem> {
         let one = Resend::One(delivery_id.0);
-        let resent = resend_delivery::run(&app, &caller.0, one, None).await?.outcome;
+        let resent = callbacks::resend(&app, &caller.0, one, None).await?.outcome;
         Ok(Json(Resent { resent }))
     }
 
@@ -314,7 +314,7 @@ impl DeliveriesApi {
             failing: request.failing.unwrap_or(false),
         };
         let matching = Resend::Matching(filter);
-        let resent = resend_delivery::run(&app, &caller.0, matching, key).await?;
+        let resent = callbacks::resend(&app, &caller.0, matching, key).await?;
         Ok(OnceAnswer::of(resent, |resent| Json(Resent { resent })))
     }
 }

@@ -5,9 +5,9 @@ use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::App;
-use yunling_app::do_not_call::upload::Uploaded;
-use yunling_app::do_not_call::{add, list, remove, upload};
-use yunling_app::principal::{ReadCalls, SendNotices};
+use yunling_app::auth::{ReadCalls, SendNotices};
+use yunling_app::compliance::do_not_call::upload::Uploaded;
+use yunling_app::compliance::do_not_call::{add, list, remove, upload};
 use yunling_domain::Number;
 use yunling_store::do_not_call::Listed;
 

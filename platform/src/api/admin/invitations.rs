@@ -5,9 +5,10 @@ use poem_openapi::param::Path;
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Enum, Object, OpenApi};
 use yunling_app::App;
-use yunling_app::principal::ManageUsers;
+use yunling_app::accounts::users;
+use yunling_app::accounts::users::{Acceptance, Invited};
+use yunling_app::auth::ManageUsers;
 use yunling_app::secrets::Plain;
-use yunling_app::users::{self, Acceptance, Invited};
 use yunling_store::invitations::{self, Purpose};
 
 use super::Problem;

@@ -5,6 +5,7 @@ use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Enum, Object, OpenApi};
 use serde_json::Value;
+use yunling_app::system::dead_letters;
 use yunling_app::{App, jobs};
 use yunling_domain::Micros;
 use yunling_store::jobs::{CronKind, CronSchedule, Failing};
@@ -238,7 +239,7 @@ impl JobsApi {
         cursor: Query<Option<String>>,
     ) -> Result<Json<DeadLetterPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;
-        let found = jobs::list(&app, &operator.0, &page).await?;
+        let found = dead_letters::list(&app, &operator.0, &page).await?;
         Ok(Json(DeadLetterPage {
             dead_letters: found.rows.into_iter().map(DeadLetter::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -285,7 +286,7 @@ impl JobsApi {
         #[oai(name = "deadLetterId")]
         dead_letter_id: Path<String>,
     ) -> Result<Forgotten, Problem> {
-        jobs::delete(&app, &operator.0, &dead_letter_id.0).await?;
+        dead_letters::delete(&app, &operator.0, &dead_letter_id.0).await?;
         Ok(Forgotten::NoContent)
     }
 

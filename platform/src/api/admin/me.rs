@@ -3,8 +3,9 @@
 use poem::web::Data;
 use poem_openapi::payload::Json;
 use poem_openapi::{Enum, Object, OpenApi};
-use yunling_app::documents::Role;
-use yunling_app::{App, sign_in};
+use yunling_app::App;
+use yunling_app::accounts::sign_in;
+use yunling_app::config::documents::Role;
 
 use super::Problem;
 use super::caller::UserCaller;

@@ -4,11 +4,12 @@ use poem::web::Data;
 use poem_openapi::param::{Header, Path, Query};
 use poem_openapi::payload::{Binary, Json};
 use poem_openapi::{ApiResponse, Object, OpenApi};
-use yunling_app::get_media::{self, MediaView};
-use yunling_app::import_media::MediaWarning;
-use yunling_app::principal::{ReadMedia, WriteMedia};
-use yunling_app::upload_media::{self, Upload, Uploaded};
-use yunling_app::{App, delete_media, list_media, preview_media};
+use yunling_app::auth::{ReadMedia, WriteMedia};
+use yunling_app::media;
+use yunling_app::media::get::MediaView;
+use yunling_app::media::import::MediaWarning;
+use yunling_app::media::upload::{Upload, Uploaded};
+use yunling_app::{App, provisioning};
 use yunling_assets::Level;
 use yunling_domain::ApplicationId;
 
@@ -230,7 +231,7 @@ impl MediaApi {
             level: if normalise.0 == Some(false) { Level::AsItIs } else { Level::Normalised },
             condition: condition(if_match.0.as_deref(), if_none_match.0.as_deref())?,
         };
-        Ok(match upload_media::run(&app, &caller.0, upload).await? {
+        Ok(match media::upload(&app, &caller.0, upload).await? {
             Uploaded::Created(view) => {
                 UploadAnswer::Created(Json(view.clone().into()), etag(&view))
             }
@@ -261,7 +262,7 @@ impl MediaApi {
         cursor: Query<Option<String>>,
     ) -> Result<Json<MediaPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;
-        let found = list_media::run(&app, &caller.0, &ApplicationId::new(appid.0), &page).await?;
+        let found = media::list(&app, &caller.0, &ApplicationId::new(appid.0), &page).await?;
         Ok(Json(MediaPage {
             media: found.rows.into_iter().map(Media::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -288,7 +289,7 @@ impl MediaApi {
         media_name: Path<String>,
     ) -> Result<MediaAnswer, Problem> {
         let application = ApplicationId::new(appid.0);
-        let view = get_media::run(&app, &caller.0, &application, &media_name.0).await?;
+        let view = media::get(&app, &caller.0, &application, &media_name.0).await?;
         Ok(MediaAnswer::Found(Json(view.clone().into()), etag(&view)))
     }
 
@@ -312,7 +313,7 @@ impl MediaApi {
         media_name: Path<String>,
     ) -> Result<SoundAnswer, Problem> {
         let application = ApplicationId::new(appid.0);
-        let sound = preview_media::run(&app, &caller.0, &application, &media_name.0).await?;
+        let sound = media::preview(&app, &caller.0, &application, &media_name.0).await?;
         Ok(SoundAnswer::Sound(Binary(sound)))
     }
 
@@ -336,7 +337,7 @@ impl MediaApi {
         media_name: Path<String>,
     ) -> Result<OriginalAnswer, Problem> {
         let application = ApplicationId::new(appid.0);
-        let file = preview_media::original(&app, &caller.0, &application, &media_name.0).await?;
+        let file = media::preview::original(&app, &caller.0, &application, &media_name.0).await?;
         Ok(OriginalAnswer::File(Binary(file), "attachment".to_owned()))
     }
 
@@ -361,7 +362,7 @@ impl MediaApi {
         media_name: Path<String>,
     ) -> Result<DeletedAnswer, Problem> {
         let application = ApplicationId::new(appid.0);
-        delete_media::run(&app, &caller.0, &application, &media_name.0).await?;
+        provisioning::delete_media(&app, &caller.0, &application, &media_name.0).await?;
         Ok(DeletedAnswer::Deleted)
     }
 }

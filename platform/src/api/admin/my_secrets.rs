@@ -3,8 +3,9 @@
 use poem::web::Data;
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
+use yunling_app::App;
+use yunling_app::accounts::{sign_in, users};
 use yunling_app::secrets::Plain;
-use yunling_app::{App, sign_in, users};
 
 use super::Problem;
 use super::body::JsonBody;

@@ -7,8 +7,8 @@ use poem::{FromRequest, Request, RequestBody, Result};
 use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
-use yunling_app::config::OidcProvider;
-use yunling_app::sign_in::{Client, oidc};
+use yunling_app::accounts::sign_in::{Client, oidc};
+use yunling_app::config::settings::OidcProvider;
 use yunling_app::{App, Refusal};
 use yunling_domain::error_code::{NOT_FOUND, PROVIDER_REFUSED};
 

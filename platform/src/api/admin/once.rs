@@ -8,7 +8,7 @@ use poem_openapi::registry::{MetaHeader, MetaResponses, Registry};
 use poem_openapi::types::{ToJSON, Type as _};
 use serde_json::json;
 use yunling_app::Refusal;
-use yunling_app::idempotency::{Idempotency, Once};
+use yunling_app::requests::idempotency::{Idempotency, Once};
 
 use crate::api::answer::REPLAYED;
 use crate::api::idempotency_key::IdempotencyKey;

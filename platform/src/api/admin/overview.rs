@@ -4,8 +4,9 @@ use poem::web::Data;
 use poem_openapi::param::Query;
 use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
-use yunling_app::overview::{self, FailedLately, MOST_HOURS};
-use yunling_app::principal::ReadCalls;
+use yunling_app::auth::ReadCalls;
+use yunling_app::system;
+use yunling_app::system::overview::{FailedLately, MOST_HOURS};
 use yunling_app::{App, Refusal};
 use yunling_domain::Micros;
 use yunling_domain::error_code::BAD_PARAMETER;
@@ -177,7 +178,7 @@ impl OverviewApi {
             let expected = format!("expected 1 to {MOST_HOURS}");
             return Err(Refusal::field(BAD_PARAMETER, "hours", expected).into());
         }
-        let found = overview::run(&app, &caller.0, hours).await?;
+        let found = system::overview(&app, &caller.0, hours).await?;
         Ok(Json(Overview {
             live: LiveLoad {
                 conversations: found.live.conversations,

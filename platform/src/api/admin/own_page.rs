@@ -5,7 +5,7 @@
 use poem::http::HeaderMap;
 use poem::http::header::{HOST, ORIGIN, USER_AGENT};
 use poem::{FromRequest, Request, RequestBody, Result};
-use yunling_app::sign_in::Client;
+use yunling_app::accounts::sign_in::Client;
 use yunling_app::{App, Refusal};
 use yunling_domain::error_code::FOREIGN_PAGE;
 

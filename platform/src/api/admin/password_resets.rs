@@ -2,7 +2,8 @@
 
 use poem::web::Data;
 use poem_openapi::{ApiResponse, Object, OpenApi};
-use yunling_app::{App, users};
+use yunling_app::App;
+use yunling_app::accounts::users;
 
 use super::Problem;
 use super::body::JsonBody;

@@ -7,8 +7,9 @@ use poem_openapi::types::Any;
 use poem_openapi::{Enum, Object, OpenApi};
 use serde_json::Value;
 use yunling_app::App;
-use yunling_app::policy::{self, PolicyRule, SetBy};
-use yunling_app::principal::ReadSettings;
+use yunling_app::auth::ReadSettings;
+use yunling_app::compliance;
+use yunling_app::compliance::policy::{PolicyRule, SetBy};
 use yunling_domain::Lang;
 
 use super::Problem;
@@ -103,7 +104,7 @@ impl PolicyApi {
         caller: Caller<ReadSettings>,
         app: Data<&App>,
     ) -> Result<Json<Policy>, Problem> {
-        let rules = policy::run(&app, &caller.0)?;
+        let rules = compliance::get_policy(&app, &caller.0)?;
         Ok(Json(Policy { rules: rules.into_iter().map(Rule::from).collect() }))
     }
 

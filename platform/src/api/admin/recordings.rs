@@ -4,8 +4,8 @@ use poem::web::Data;
 use poem_openapi::param::{Header, Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
-use yunling_app::principal::ReadRecordings;
-use yunling_app::{App, get_recording, list_recordings, recordings};
+use yunling_app::auth::ReadRecordings;
+use yunling_app::{App, recordings};
 use yunling_domain::{ApplicationId, ConversationId, RecordingId};
 use yunling_store::recordings::{Recording as Stored, RecordingFilter, RecordingState};
 
@@ -114,7 +114,7 @@ impl RecordingsApi {
             created: range(since.0.as_deref(), until.0.as_deref())?,
         };
         let page = page(limit.0, cursor.0.as_deref())?;
-        let found = list_recordings::run(&app, &caller.0, &filter, &page).await?;
+        let found = recordings::list(&app, &caller.0, &filter, &page).await?;
         Ok(Json(RecordingPage {
             recordings: found.rows.into_iter().map(|one| Recording::of(&app, one)).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),
@@ -139,7 +139,7 @@ impl RecordingsApi {
         recording_id: Path<String>,
     ) -> Result<Json<Recording>, Problem> {
         let id = RecordingId::new(recording_id.0);
-        let found = get_recording::run(&app, &caller.0, &id).await?;
+        let found = recordings::get(&app, &caller.0, &id).await?;
         Ok(Json(Recording::of(&app, found)))
     }
 
@@ -164,7 +164,7 @@ impl RecordingsApi {
         range: Header<Option<String>>,
     ) -> Result<SoundAnswer, Problem> {
         let id = RecordingId::new(recording_id.0);
-        let found = get_recording::run(&app, &caller.0, &id).await?;
+        let found = recordings::get(&app, &caller.0, &id).await?;
         Ok(SoundAnswer(recordings::open(&app, &found, range.0.as_deref()).await?))
     }
 }

@@ -6,8 +6,8 @@ use poem::http::header::COOKIE;
 use poem::{Request, RequestBody, Result};
 use poem_openapi::registry::{MetaSecurityScheme, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
+use yunling_app::accounts::sign_in::Opened;
 use yunling_app::secrets::Plain;
-use yunling_app::sign_in::Opened;
 use yunling_app::{App, Refusal};
 use yunling_domain::error_code::SESSION_ENDED;
 

@@ -4,9 +4,10 @@ use poem::web::Data;
 use poem_openapi::param::Path;
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
-use yunling_app::principal::ManageKeys;
-use yunling_app::rotate_webhook_secret::{self, Rotation};
-use yunling_app::{App, Refusal, rotate_account_token};
+use yunling_app::accounts;
+use yunling_app::accounts::rotate_webhook_secret::Rotation;
+use yunling_app::auth::ManageKeys;
+use yunling_app::{App, Refusal};
 use yunling_domain::ApplicationId;
 use yunling_domain::error_code::INTERNAL;
 
@@ -60,7 +61,7 @@ impl SecretsApi {
     ) -> Result<Json<RotatedSecret>, Problem> {
         let application = ApplicationId::new(appid.0);
         let fresh =
-            rotate_webhook_secret::run(&app, &caller.0, &application, Rotation::Begin).await?;
+            accounts::rotate_webhook_secret(&app, &caller.0, &application, Rotation::Begin).await?;
         let secret = fresh.ok_or_else(|| Refusal::new(INTERNAL))?;
         Ok(Json(RotatedSecret { secret: secret.expose().to_owned() }))
     }
@@ -83,7 +84,7 @@ impl SecretsApi {
         appid: Path<String>,
     ) -> Result<RetiredAnswer, Problem> {
         let application = ApplicationId::new(appid.0);
-        rotate_webhook_secret::run(&app, &caller.0, &application, Rotation::Finish).await?;
+        accounts::rotate_webhook_secret(&app, &caller.0, &application, Rotation::Finish).await?;
         Ok(RetiredAnswer::Retired)
     }
 
@@ -102,7 +103,7 @@ impl SecretsApi {
         caller: Caller<ManageKeys>,
         app: Data<&App>,
     ) -> Result<Json<RotatedToken>, Problem> {
-        let token = rotate_account_token::run(&app, &caller.0).await?;
+        let token = accounts::rotate_token(&app, &caller.0).await?;
         Ok(Json(RotatedToken { token: token.expose().to_owned() }))
     }
 }

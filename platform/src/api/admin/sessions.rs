@@ -5,8 +5,9 @@ use poem_openapi::param::Path;
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::App;
+use yunling_app::accounts::sign_in;
+use yunling_app::accounts::sign_in::{AccountChoice, Answer, Opened, Wish};
 use yunling_app::secrets::Plain;
-use yunling_app::sign_in::{self, AccountChoice, Answer, Opened, Wish};
 use yunling_domain::error_code::CHOOSE_ACCOUNT;
 use yunling_store::sessions::Session;
 

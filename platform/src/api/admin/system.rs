@@ -4,7 +4,8 @@ use poem::web::Data;
 use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
 use yunling_app::App;
-use yunling_app::get_system::{self, Disk, System};
+use yunling_app::system;
+use yunling_app::system::status::{Disk, System};
 use yunling_domain::Micros;
 use yunling_store::lease::NodeRow;
 
@@ -112,7 +113,7 @@ impl SystemApi {
         app: Data<&App>,
     ) -> Result<Json<SystemStatus>, Problem> {
         let System { nodes, database, database_bytes, disk, calls_now, config_version } =
-            get_system::run(&app, &operator.0).await?;
+            system::status(&app, &operator.0).await?;
         let (own, now) = (app.settings().node.0.to_string(), app.clock().now());
         Ok(Json(SystemStatus {
             version: env!("CARGO_PKG_VERSION").to_owned(),

@@ -7,9 +7,9 @@ use poem_openapi::param::Path;
 use poem_openapi::payload::Json;
 use poem_openapi::{Enum, Object, OpenApi};
 use yunling_app::App;
-use yunling_app::directory;
-use yunling_app::drain_trunk::{self, Change};
-use yunling_app::list_trunks::{self, TrunkView};
+use yunling_app::config::directory;
+use yunling_app::trunks::drain::Change;
+use yunling_app::trunks::list::TrunkView;
 use yunling_app::trunks::{self, Counts, Observed};
 use yunling_domain::Micros;
 use yunling_domain::trunk_health::{self, Registration};
@@ -288,7 +288,7 @@ impl TrunksApi {
         operator: OperatorCaller,
         app: Data<&App>,
     ) -> Result<Json<TrunkList>, Problem> {
-        let views = list_trunks::run(&app, &operator.0);
+        let views = trunks::list(&app, &operator.0);
         Ok(Json(TrunkList {
             trunks: views.into_iter().map(|view| Trunk::of(&app, view)).collect(),
         }))
@@ -310,8 +310,8 @@ impl TrunksApi {
         /// The trunk's name.
         name: Path<String>,
     ) -> Result<Json<Trunk>, Problem> {
-        let mut trunk = Trunk::of(&app, list_trunks::get(&app, &operator.0, &name.0)?);
-        let messages = list_trunks::last_messages(&app, &operator.0, &name.0);
+        let mut trunk = Trunk::of(&app, trunks::list::get(&app, &operator.0, &name.0)?);
+        let messages = trunks::list::last_messages(&app, &operator.0, &name.0);
         trunk.last_messages = Some(messages.into_iter().map(TrunkMessage::from).collect());
         Ok(Json(trunk))
     }
@@ -365,7 +365,7 @@ async fn changed(
     name: &str,
     change: Change,
 ) -> Result<Json<Trunk>, Problem> {
-    let view = drain_trunk::run(app, &operator.0, name, change).await?;
+    let view = trunks::drain(app, &operator.0, name, change).await?;
     Ok(Json(Trunk::of(app, view)))
 }
 

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use poem_openapi::registry::MetaSchemaRef;
 use poem_openapi::types::{ParseFromParameter, ParseResult, Type};
-use yunling_app::documents::Email;
+use yunling_app::config::documents::Email;
 
 /// The address; what is none as it came, for there is no user under it.
 #[derive(Debug)]

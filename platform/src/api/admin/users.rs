@@ -5,8 +5,9 @@ use poem_openapi::param::Path;
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Enum, Object, OpenApi};
 use yunling_app::App;
-use yunling_app::principal::ManageUsers;
-use yunling_app::users::{self, Change, State, UserView};
+use yunling_app::accounts::users;
+use yunling_app::accounts::users::{Change, State, UserView};
+use yunling_app::auth::ManageUsers;
 use yunling_store::invitations::Purpose;
 
 use super::Problem;

@@ -16,10 +16,12 @@ use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::EventStream;
 use poem_openapi::types::ToJSON as _;
 use poem_openapi::{ApiResponse, Object, OpenApi};
-use yunling_app::follow_conversation::{self, Followed};
-use yunling_app::principal::{Dial, Granted, ReadCalls};
-use yunling_app::submit_click::{self, Action, ClickRequest};
-use yunling_app::{App, Refusal, add_party, cancel_click, get_talk, list_talks, trace_context};
+use yunling_app::auth::{Dial, Granted, ReadCalls};
+use yunling_app::click_to_call;
+use yunling_app::click_to_call::submit::{Action, ClickRequest};
+use yunling_app::conversations;
+use yunling_app::conversations::follow::Followed;
+use yunling_app::{App, Refusal, trace_context};
 use yunling_domain::{ApplicationId, ConversationId};
 use yunling_store::TimeRange;
 use yunling_store::clicks::ClickFilter;
@@ -140,13 +142,13 @@ impl CtcApi {
                 visitor.admit::<Dial>(&app, &account_sid.0, &application_sid.0)?;
             let (request, bytes) = body.read().await?;
             request.action(&[Action::Click2Call])?;
-            let envelope = submit_click::Envelope {
+            let envelope = click_to_call::submit::Envelope {
                 api_version: version.0,
                 idempotency: idempotency_key.of(&whole(&application_sid.0, &known, &bytes))?,
                 traceparent: trace_context::current(),
                 page: known.page,
             };
-            Box::pin(submit_click::run(&app, &caller, &application, &request, envelope)).await
+            Box::pin(click_to_call::submit(&app, &caller, &application, &request, envelope)).await
         };
         match outcome.await {
             Ok(accepted) => {
@@ -231,7 +233,8 @@ impl CtcApi {
             let (known, caller, application) =
                 visitor.admit::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
             let id = ConversationId::new(conversation_sid.0.as_str());
-            let view = get_talk::run(&app, &caller, &application, &id, known.page.as_ref()).await?;
+            let view =
+                click_to_call::get(&app, &caller, &application, &id, known.page.as_ref()).await?;
             let sid = Some(view.click.conversation.to_string());
             Ok(ConversationAnswer {
                 envelope: Envelope { conversation_sid: sid, ..Envelope::success() },
@@ -293,7 +296,7 @@ impl CtcApi {
             let page = page(limit.0, cursor.0)?;
             let visitor = known.page.as_ref();
             let found =
-                list_talks::run(&app, &caller, &application, filter, visitor, &page).await?;
+                click_to_call::list(&app, &caller, &application, filter, visitor, &page).await?;
             let rows = found.rows.into_iter().map(|summary| SummaryRecord::of(summary, zone));
             Ok(ConversationsAnswer {
                 envelope: Envelope::success(),
@@ -341,7 +344,7 @@ impl CtcApi {
             let id = ConversationId::new(conversation_sid.0.as_str());
             let page = known.page;
             let following =
-                follow_conversation::of_click(&app, caller, &application, id, page).await?;
+                conversations::follow::of_click(&app, caller, &application, id, page).await?;
             let told = unfold(following, move |mut following| async move {
                 let entry = match following.next().await? {
                     Followed::Event(event) => TimelineEntry::of(&event, zone),
@@ -380,12 +383,13 @@ async fn act(
     match request.action(&[Action::CancelCall, Action::AddCall])? {
         Action::AddCall => {
             known.refuse_pages()?;
-            let call = add_party::run(app, caller, application, conversation, request).await?;
+            let call =
+                click_to_call::add_party(app, caller, application, conversation, request).await?;
             Ok(Envelope { call_sid: Some(call.to_string()), ..done })
         }
         Action::CancelCall | Action::Click2Call => {
             let page = known.page.as_ref();
-            cancel_click::run(app, caller, application, conversation, page).await?;
+            click_to_call::cancel(app, caller, application, conversation, page).await?;
             Ok(done)
         }
     }

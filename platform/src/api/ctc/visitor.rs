@@ -9,9 +9,10 @@ use poem::http::header::{AUTHORIZATION, ORIGIN};
 use poem::{Request, RequestBody, Result};
 use poem_openapi::registry::{MetaSecurityScheme, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
-use yunling_app::directory::Directory;
-use yunling_app::principal::{Granted, Page, Principal, ScopeKind, SignedIn, authenticate_basic};
-use yunling_app::{App, Refusal, browser_token};
+use yunling_app::accounts::browser_token;
+use yunling_app::auth::{Granted, Page, Principal, ScopeKind, SignedIn, authenticate_basic};
+use yunling_app::config::directory::Directory;
+use yunling_app::{App, Refusal};
 use yunling_domain::error_code::{ORIGIN_NOT_ALLOWED, SCOPE_MISSING};
 use yunling_domain::{AccountId, ApplicationId};
 

@@ -2,7 +2,7 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::documents;
+use yunling_app::config::documents;
 use yunling_domain::{AccountId, ApplicationId};
 
 use super::world::{ACCOUNT, APPID, OTHER, OTHER_TOKEN, TENANTS, TOKEN, World, basic, sample};

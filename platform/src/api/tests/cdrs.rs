@@ -2,7 +2,7 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::exports::{Pace, write_due};
+use yunling_app::cdrs::exports::{Pace, write_due};
 
 use super::ctc::{clicked, finished, open};
 use super::world::{ACCOUNT, Got, TOKEN, World, basic};

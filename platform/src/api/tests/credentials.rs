@@ -7,9 +7,9 @@ use poem::http::{self, Method, StatusCode};
 use poem::web::{LocalAddr, RemoteAddr};
 use poem::{Addr, Body, Endpoint as _, Request, RequestParts};
 use serde_json::{Value, json};
-use yunling_app::apply::{Options, apply};
-use yunling_app::documents;
-use yunling_app::principal::Operator;
+use yunling_app::auth::Operator;
+use yunling_app::config::documents;
+use yunling_app::provisioning::apply::{Options, apply};
 
 use super::ctc;
 use super::world::{ACCOUNT, Got, OTHER, TOKEN, World, basic, notices, sample};

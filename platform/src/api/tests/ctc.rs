@@ -4,11 +4,12 @@ use std::sync::Arc;
 
 use poem::http::Method;
 use serde_json::{Value, json};
-use yunling_app::apply::{Options, apply};
-use yunling_app::documents;
-use yunling_app::finish_conversation::{self, ConversationFacts, LegRecord};
+use yunling_app::auth::Operator;
+use yunling_app::config::documents;
+use yunling_app::conversations;
+use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
 use yunling_app::ports::{TalkLeg, TalkPhase, TalkState};
-use yunling_app::principal::Operator;
+use yunling_app::provisioning::apply::{Options, apply};
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::{ByeType, CallStatus, EndedBy, Ending, Party};
 use yunling_domain::event::{ConversationEvent, EventBody};
@@ -159,5 +160,5 @@ pub(super) async fn finished(world: &World, sid: &str) {
         seq: 8,
         traceparent: None,
     };
-    assert!(finish_conversation::run(&world.app, &facts, &[]).await.unwrap());
+    assert!(conversations::finish(&world.app, &facts, &[]).await.unwrap());
 }

@@ -5,7 +5,7 @@ use yunling_domain::conversation::{Record, Ringback};
 
 use super::ctc::{click, clicked, open, path, post, told, with};
 use super::world::ACCOUNT;
-use yunling_app::click::ClickSpec;
+use yunling_app::requests::click_spec::ClickSpec;
 use yunling_domain::AccountId;
 use yunling_store::requests;
 

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::apply::{Options, apply};
-use yunling_app::documents;
-use yunling_app::principal::Operator;
+use yunling_app::auth::Operator;
+use yunling_app::config::documents;
+use yunling_app::provisioning::apply::{Options, apply};
 use yunling_app::recordings::{self, End};
 use yunling_domain::{AccountId, ApplicationId, ConversationId};
 

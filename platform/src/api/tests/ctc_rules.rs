@@ -2,8 +2,8 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::click::ClickSpec;
 use yunling_app::ports::{Busy, NotAdded};
+use yunling_app::requests::click_spec::ClickSpec;
 use yunling_domain::conversation::{AddRefusal, Record, Ringback};
 use yunling_domain::error_code::NO_TRUNK;
 use yunling_domain::{AccountId, ConversationId, NodeNumber, RequestId};

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::{count_calls, request_log};
+use yunling_app::{cdrs, requests};
 
 use super::ctc;
 use super::world::{
@@ -28,7 +28,7 @@ async fn the_overview_counts_calls_before_and_after_they_are_added_up() {
         assert_eq!(seen["live"], json!({ "conversations": 0, "calls": 0, "queued": 1 }));
         assert_eq!(seen["callbacks"], json!({ "pending": 1, "failing": [] }));
         assert_eq!(seen["lately"], json!([]));
-        count_calls::run(&world.app).await.unwrap();
+        cdrs::count(&world.app).await.unwrap();
     }
     assert!(ended.queued.created_at <= world.app.clock().now());
     let foreign = basic(OTHER, OTHER_TOKEN);
@@ -58,7 +58,7 @@ async fn logged(world: &World, query: &str, count: usize) -> Vec<Value> {
 #[tokio::test]
 async fn requests_of_programs_are_logged_without_secrets() {
     let world = World::open().await;
-    tokio::spawn(request_log::keep(world.app.clone()));
+    tokio::spawn(requests::log::keep(world.app.clone()));
     let sent = world.notice(&sample()).await;
     let notice = sent.body["requestid"].as_str().unwrap().to_owned();
     let wrong = with(&json!({ "to": "x" }));
@@ -108,7 +108,7 @@ async fn requests_of_programs_are_logged_without_secrets() {
 #[tokio::test]
 async fn strangers_fill_no_log_and_what_is_no_json_is_not_in_it() {
     let world = World::open().await;
-    tokio::spawn(request_log::keep(world.app.clone()));
+    tokio::spawn(requests::log::keep(world.app.clone()));
     for _ in 0..30 {
         world.ask(Method::POST, &notices(), &basic(ACCOUNT, "guessed"), sample()).await;
     }

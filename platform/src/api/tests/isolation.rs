@@ -3,8 +3,9 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::documents::ResourceKind;
-use yunling_app::exports::{self, Pace};
+use yunling_app::cdrs::exports;
+use yunling_app::cdrs::exports::Pace;
+use yunling_app::config::documents::ResourceKind;
 
 use super::people::{AGENT, ANALYST, FOREIGN, OPERATOR, OWNER};
 use super::world::{

@@ -6,9 +6,10 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::apply::{Options, apply};
-use yunling_app::principal::Operator;
-use yunling_app::{documents, mail_desk};
+use yunling_app::auth::Operator;
+use yunling_app::config::documents;
+use yunling_app::mail;
+use yunling_app::provisioning::apply::{Options, apply};
 
 use super::mail_sink::MailSink;
 use super::people::{ADMIN, AGENT, OPERATOR};
@@ -34,7 +35,7 @@ async fn open() -> (World, MailSink) {
     let world = World::with_people_and(&settings).await;
     let smtp = Smtp::new(world.app.settings().mail.as_ref().unwrap()).unwrap();
     world.app.send_mail_by(Arc::new(smtp));
-    tokio::spawn(mail_desk::keep(world.app.clone()));
+    tokio::spawn(mail::keep(world.app.clone()));
     (world, sink)
 }
 

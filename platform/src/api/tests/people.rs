@@ -2,9 +2,9 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::apply::{Options, apply};
-use yunling_app::documents;
-use yunling_app::principal::Operator;
+use yunling_app::auth::Operator;
+use yunling_app::config::documents;
+use yunling_app::provisioning::apply::{Options, apply};
 
 use super::world::{ACCOUNT, Got, TOKEN, World, basic};
 

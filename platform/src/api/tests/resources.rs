@@ -2,11 +2,14 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::apply::{self, Options};
-use yunling_app::condition::Condition;
-use yunling_app::documents::{self, ResourceKind};
-use yunling_app::principal::{Operator, WriteSettings};
-use yunling_app::resources::{self, Editor, Sent};
+use yunling_app::auth::{Operator, WriteSettings};
+use yunling_app::config::documents;
+use yunling_app::config::documents::ResourceKind;
+use yunling_app::provisioning::apply;
+use yunling_app::provisioning::apply::Options;
+use yunling_app::provisioning::resources;
+use yunling_app::provisioning::resources::{Editor, Sent};
+use yunling_app::requests::condition::Condition;
 use yunling_domain::AccountId;
 
 use super::world::{

@@ -4,9 +4,9 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use parking_lot::Mutex;
-use yunling_app::click::{AdditionSpec, Side};
-use yunling_app::live_stories::LiveStory;
+use yunling_app::conversations::live::LiveStory;
 use yunling_app::ports::{Busy, NotAdded, TalkPhase, TalkState, Talks};
+use yunling_app::requests::click_spec::{AdditionSpec, Side};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
 
 /// What was asked, and what is answered.

@@ -2,7 +2,8 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::{apply, documents};
+use yunling_app::config::documents;
+use yunling_app::provisioning::apply;
 use yunling_domain::AccountId;
 use yunling_store::user_facts::{self, UserFacts};
 use yunling_store::{Lane, PageRequest, TimeRange, audit};

@@ -12,14 +12,16 @@ use poem::test::TestClient;
 use poem::{Response, Route, get, handler};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use yunling_app::apply::{Options, apply};
-use yunling_app::config::Settings;
-use yunling_app::finish_call::{self, AttemptFacts};
+use yunling_app::auth::Operator;
+use yunling_app::config::documents;
+use yunling_app::config::settings::Settings;
+use yunling_app::conversations;
+use yunling_app::conversations::finish_call::AttemptFacts;
+use yunling_app::conversations::sip_trace::Opening;
 use yunling_app::ports::Clock;
-use yunling_app::principal::Operator;
+use yunling_app::provisioning::apply::{Options, apply};
 use yunling_app::secrets::Keyring;
-use yunling_app::sip_trace::Opening;
-use yunling_app::{App, Parts, documents};
+use yunling_app::{App, Parts};
 use yunling_assets::Packs;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::event::{ConversationEvent, EventBody};
@@ -346,7 +348,7 @@ impl World {
             attempts: 1,
             plays: 1,
         };
-        assert!(finish_call::run(&self.app, facts, &outcome, story).await.unwrap());
+        assert!(conversations::finish_call(&self.app, facts, &outcome, story).await.unwrap());
     }
 
     /// Mints an API key with these scopes. Gives its id and the key.

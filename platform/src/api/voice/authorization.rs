@@ -7,7 +7,7 @@ use poem::http::HeaderValue;
 use poem::{Request, RequestBody, Result};
 use poem_openapi::registry::{MetaSecurityScheme, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
-use yunling_app::principal::{Granted, ScopeKind, SignedIn, authenticate_basic};
+use yunling_app::auth::{Granted, ScopeKind, SignedIn, authenticate_basic};
 use yunling_app::{App, Refusal};
 
 use crate::api::user_token::{self, SESSION, register_session};

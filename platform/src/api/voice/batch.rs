@@ -3,9 +3,9 @@
 use poem::web::Data;
 use poem_openapi::OpenApi;
 use poem_openapi::param::Path;
-use yunling_app::principal::SendNotices;
-use yunling_app::submit_notice::NoticeRequest;
-use yunling_app::{App, Refusal, submit_batch, submit_notice, trace_context};
+use yunling_app::auth::SendNotices;
+use yunling_app::notices::submit::NoticeRequest;
+use yunling_app::{App, Refusal, batches, notices, trace_context};
 use yunling_domain::error_code::BAD_PARAMETER;
 
 use super::answer::{Envelope, refused_with_id};
@@ -72,12 +72,12 @@ impl BatchApi {
         let appid = request.appid.clone();
         let outcome = match idempotency {
             Ok(idempotency) => {
-                let envelope = submit_notice::Envelope {
+                let envelope = notices::submit::Envelope {
                     api_version: version.0,
                     idempotency,
                     traceparent: trace_context::current(),
                 };
-                let taking = Box::pin(submit_batch::run(&app, &caller, request, envelope, &place));
+                let taking = Box::pin(batches::submit(&app, &caller, request, envelope, &place));
                 departure.cuts_off(taking).await.unwrap_or_else(|| {
                     let detail = "the connection was closed before the answer";
                     Err(Refusal::new(BAD_PARAMETER).with_detail(detail))

@@ -3,9 +3,10 @@
 use poem::web::Data;
 use poem_openapi::OpenApi;
 use poem_openapi::param::Path;
-use yunling_app::principal::SendNotices;
-use yunling_app::submit_captcha::{self, CaptchaRequest};
-use yunling_app::{App, Refusal, submit_notice, trace_context};
+use yunling_app::auth::SendNotices;
+use yunling_app::notices;
+use yunling_app::notices::captcha::CaptchaRequest;
+use yunling_app::{App, Refusal, trace_context};
 use yunling_domain::error_code::{BODY_TOO_LARGE, MISSING_PARAMETER, VoiceSurface};
 
 use super::answer::Envelope;
@@ -65,12 +66,12 @@ impl CaptchaApi {
         };
         let outcome = match idempotency_key.of(&bytes) {
             Ok(idempotency) => {
-                let envelope = submit_notice::Envelope {
+                let envelope = notices::submit::Envelope {
                     api_version: version.0,
                     idempotency,
                     traceparent: trace_context::current(),
                 };
-                Box::pin(submit_captcha::run(&app, &caller, &request, envelope)).await
+                Box::pin(notices::submit_captcha(&app, &caller, &request, envelope)).await
             }
             Err(refusal) => Err(refusal),
         };

@@ -11,11 +11,10 @@ mod view;
 use poem::web::Data;
 use poem_openapi::param::{Path, Query};
 use poem_openapi::{Object, OpenApi};
-use yunling_app::principal::{ReadCalls, SendNotices};
-use yunling_app::submit_notice::{self, Accepted, NoticeRequest};
-use yunling_app::{
-    App, Refusal, get_call, get_request, list_calls, list_request_calls, trace_context,
-};
+use yunling_app::auth::{ReadCalls, SendNotices};
+use yunling_app::notices;
+use yunling_app::notices::submit::{Accepted, NoticeRequest};
+use yunling_app::{App, Refusal, cdrs, trace_context};
 use yunling_domain::{AccountId, ApplicationId, CallId, RequestId};
 
 use self::answer::{Envelope, refused_with_id};
@@ -142,12 +141,12 @@ impl VoiceApi {
         };
         let outcome = match idempotency_key.of(&bytes) {
             Ok(idempotency) => {
-                let envelope = submit_notice::Envelope {
+                let envelope = notices::submit::Envelope {
                     api_version: version.0,
                     idempotency,
                     traceparent: trace_context::current(),
                 };
-                Box::pin(submit_notice::run(&app, &caller, &request, envelope)).await
+                Box::pin(notices::submit(&app, &caller, &request, envelope)).await
             }
             Err(refusal) => Err(refusal),
         };
@@ -188,8 +187,8 @@ impl VoiceApi {
             let caller = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
             let (id, zone) = (RequestId::new(requestid.0), zone(&app, caller.account()));
             let page = filter::page(limit.0, cursor.0)?;
-            let request = get_request::run(&app, &caller, &id).await?;
-            let calls = list_request_calls::run(&app, &caller, &id, &page).await?;
+            let request = notices::get(&app, &caller, &id).await?;
+            let calls = notices::list_calls(&app, &caller, &id, &page).await?;
             Ok(NoticeAnswer {
                 envelope: Envelope { requestid: Some(id.to_string()), ..Envelope::success() },
                 request: Some(NoticeRecord::of(request, zone)),
@@ -225,7 +224,7 @@ impl VoiceApi {
         let outcome: Result<_, Refusal> = async {
             let caller = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
             let id = CallId::new(callid.0);
-            let call = get_call::run(&app, &caller, &id).await?;
+            let call = cdrs::get_call(&app, &caller, &id).await?;
             Ok(CallAnswer {
                 envelope: Envelope { callid: Some(id.to_string()), ..Envelope::success() },
                 call: Some(CallRecord::of(call, zone(&app, caller.account()))),
@@ -285,7 +284,7 @@ impl VoiceApi {
                 endtime: endtime.0,
             };
             let (filter, page) = (query.filter(zone)?, filter::page(limit.0, cursor.0)?);
-            let calls = list_calls::run(&app, &caller, &filter, &page).await?;
+            let calls = cdrs::list_calls(&app, &caller, &filter, &page).await?;
             Ok(CallsAnswer {
                 envelope: Envelope::success(),
                 calls: Some(

@@ -9,7 +9,7 @@ use tokio::task::JoinHandle;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
-use yunling_app::sip_trace::SipTraces;
+use yunling_app::conversations::sip_trace::SipTraces;
 use yunling_domain::ConversationId;
 use yunling_store::sip_traces::{self, NewSipTrace};
 use yunling_store::{Lane, StoreError};

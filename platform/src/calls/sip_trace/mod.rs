@@ -4,7 +4,7 @@
 
 mod keeper;
 
-use yunling_app::sip_trace::{Opening, SipTraces};
+use yunling_app::conversations::sip_trace::{Opening, SipTraces};
 use yunling_app::trunks::TrunkMessage;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::notice::Outcome;

@@ -1,6 +1,7 @@
 //! What a conversation came to, once its last leg has ended.
 
-use yunling_app::finish_conversation::{self, ConversationFacts, LegRecord};
+use yunling_app::conversations;
+use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
 use yunling_app::trace_context;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::{ByeType, EndedBy, Ending, LegOutcome, Outcome, Party};
@@ -69,7 +70,7 @@ pub(super) async fn close(
         span.record("cause", facts.hangup_reason);
     }
     shell.traces.ended(&facts.conversation, facts.legs.iter().any(failed));
-    until_written(shell, || finish_conversation::run(&shell.app, facts, story)).await;
+    until_written(shell, || conversations::finish(&shell.app, facts, story)).await;
 }
 
 fn record(leg: &Leg, outcome: &LegOutcome) -> LegRecord {

@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tracing::Span;
-use yunling_app::click::Side;
-use yunling_app::directory::Trunk;
-use yunling_app::tell_status::LegStatus;
+use yunling_app::config::directory::Trunk;
+use yunling_app::conversations::status_callbacks::LegStatus;
+use yunling_app::requests::click_spec::Side;
 use yunling_domain::conversation::Party;
 use yunling_domain::{CallId, Fault, Number, Termination};
 use yunling_switch_contract::{LegId, MediaFigures};

@@ -5,11 +5,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use yunling_app::App;
-use yunling_app::click::ClickSpec;
-use yunling_app::finish_conversation::{ConversationFacts, LegRecord, RecordingFacts};
+use yunling_app::conversations;
+use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
+use yunling_app::conversations::status_callbacks::{LegStatus, Listener};
 use yunling_app::ports::TalkLeg;
 use yunling_app::recordings;
-use yunling_app::tell_status::{self, LegStatus, Listener};
+use yunling_app::recordings::RecordingFacts;
+use yunling_app::requests::click_spec::ClickSpec;
 use yunling_app::trace_context;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::{ByeType, CallStatus, EndedBy, Ending, LegOutcome, Party};
@@ -297,7 +299,7 @@ fn status(leg: &LegRecord, status: CallStatus, at: Micros, seq: u32) -> LegStatu
 
 /// Tells a state unless it was told before.
 async fn tell(shell: &Shell, listener: &Listener, told: &LegStatus, seq: &mut u32) {
-    match tell_status::run(&shell.app, listener, told).await {
+    match conversations::queue_status(&shell.app, listener, told).await {
         Ok(true) => *seq += 1,
         Ok(false) => {}
         Err(error) => tracing::error!(%error, "a status of a lost conversation was not told"),

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
-use yunling_app::finish_conversation::RecordingFacts;
+use yunling_app::recordings::RecordingFacts;
 use yunling_app::recordings::{self, End, NotBegun, Place};
 use yunling_domain::conversation::Party;
 use yunling_domain::event::EventBody;

@@ -1,6 +1,6 @@
 //! What the parties hear: prompts to one of them, prompts over a talk, and one another.
 
-use yunling_app::click::voices;
+use yunling_app::click_to_call::voices;
 use yunling_domain::Micros;
 use yunling_domain::conversation::{Connection, Input, LegInput, Party, Segment};
 use yunling_domain::event::EventBody;

@@ -7,10 +7,10 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use tokio::sync::{mpsc, oneshot};
-use yunling_app::click::{AdditionSpec, ClickSpec, VoiceNames};
-use yunling_app::directory::Application;
+use yunling_app::config::directory::Application;
+use yunling_app::conversations::status_callbacks::LegStatus;
 use yunling_app::ports::TalkLeg;
-use yunling_app::tell_status::LegStatus;
+use yunling_app::requests::click_spec::{AdditionSpec, ClickSpec, VoiceNames};
 use yunling_domain::conversation::{
     AddRefusal, Addition, CallStatus, ConversationMachine, Input, Outcome, Output, Party, Plan,
     Reach, Ringback, Timer, Voices,

@@ -7,7 +7,8 @@ use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
-use yunling_app::tell_status::{self, LegStatus, Listener};
+use yunling_app::conversations;
+use yunling_app::conversations::status_callbacks::{LegStatus, Listener};
 
 /// Statuses that may wait for the database: those of every party that a conversation can have, so it
 /// is never full.
@@ -82,7 +83,7 @@ async fn write(
 ) {
     while let Some(status) = told.recv().await {
         loop {
-            match tell_status::run(&app, &listener, &status).await {
+            match conversations::queue_status(&app, &listener, &status).await {
                 Ok(_) => break,
                 Err(error) if error.is_transient() => {
                     tracing::warn!(%error, "a status callback was not stored yet");

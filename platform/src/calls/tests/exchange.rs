@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use serde_json::{Value, json};
-use yunling_app::click::{AdditionSpec, ClickSpec, Side, VoiceNames};
 use yunling_app::ports::{TalkState, Talks};
+use yunling_app::requests::click_spec::{AdditionSpec, ClickSpec, Side, VoiceNames};
 use yunling_domain::conversation::{Record, Ringback};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, IdKind, Number, RequestId};
 use yunling_store::attempts::{AttemptLane, NewAttempt};

@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use serde_json::json;
-use yunling_app::change_batch::{self, Change};
-use yunling_app::principal::{Granted, Operator, SendNotices};
-use yunling_app::submit_batch;
-use yunling_app::submit_notice::{Envelope, NoticeRequest};
+use yunling_app::auth::{Granted, Operator, SendNotices};
+use yunling_app::batches;
+use yunling_app::batches::change::Change;
+use yunling_app::notices::submit::{Envelope, NoticeRequest};
 use yunling_domain::{AccountId, CallId, RequestId};
 use yunling_store::attempts::{self, Attempt, AttemptState};
 use yunling_store::{BULK_ROWS, ConnectionTrait as _, Lane};
@@ -41,7 +41,7 @@ async fn submit_to(rig: &Rig, to: &str) -> RequestId {
     let request = NoticeRequest::from_body(body.to_string().as_bytes()).expect("an object");
     let caller = caller();
     let place = rig.app.batch_room().enter(caller.account()).expect("a place");
-    let accepted = submit_batch::run(&rig.app, &caller, request, Envelope::default(), &place).await;
+    let accepted = batches::submit(&rig.app, &caller, request, Envelope::default(), &place).await;
     accepted.expect("the batch is accepted").request_id
 }
 
@@ -85,7 +85,7 @@ async fn a_batch_goes_on_where_it_was_when_its_account_does() {
     put_account(&rig, "active").await;
     // A batch that is resumed goes on at once.
     for change in [Change::Pause, Change::Resume] {
-        let changed = change_batch::run(&rig.app, &caller(), &batch, change).await;
+        let changed = batches::change(&rig.app, &caller(), &batch, change).await;
         changed.expect("it runs");
     }
     both(&rig, &batch, AttemptState::Ended).await;

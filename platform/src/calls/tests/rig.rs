@@ -8,13 +8,15 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 use tokio::sync::Notify;
-use yunling_app::apply;
-use yunling_app::config::Settings;
+use yunling_app::auth::Operator;
+use yunling_app::config::documents;
+use yunling_app::config::settings::Settings;
+use yunling_app::notices;
+use yunling_app::notices::submit::{Envelope, NoticeRequest};
 use yunling_app::ports::Clock as _;
-use yunling_app::principal::Operator;
+use yunling_app::provisioning::apply;
 use yunling_app::secrets::Keyring;
-use yunling_app::submit_notice::{self, Envelope, NoticeRequest};
-use yunling_app::{App, Parts, documents};
+use yunling_app::{App, Parts};
 use yunling_assets::Packs;
 use yunling_domain::{AccountId, CallId};
 use yunling_store::calls::Cdr;
@@ -271,7 +273,7 @@ impl Rig {
         });
         let request = NoticeRequest::from_body(body.to_string().as_bytes()).expect("an object");
         let caller = Operator::proven("test").in_account(AccountId::new(account));
-        submit_notice::run(&self.app, &caller, &request, Envelope::default())
+        notices::submit(&self.app, &caller, &request, Envelope::default())
             .await
             .expect("the notice is accepted")
             .call_id

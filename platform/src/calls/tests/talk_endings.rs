@@ -1,8 +1,8 @@
 //! Every way in which a click-to-call conversation can end: byeType, endedBy and causes, in its
 //! callback and in its rows.
 
-use yunling_app::click::ClickSpec;
 use yunling_app::ports::TalkPhase;
+use yunling_app::requests::click_spec::ClickSpec;
 use yunling_store::attempts;
 use yunling_store::attempts::AttemptState;
 

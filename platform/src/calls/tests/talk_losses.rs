@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use serde_json::json;
 use tokio::sync::oneshot;
-use yunling_app::click::ClickSpec;
 use yunling_app::ports::Clock as _;
+use yunling_app::requests::click_spec::ClickSpec;
 use yunling_domain::conversation::Record;
 use yunling_domain::{ApplicationId, Micros};
 use yunling_store::attempts::AttemptState;

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use serde_json::Value;
-use yunling_app::click::ClickSpec;
 use yunling_app::ports::{Busy, NotAdded, TalkPhase};
+use yunling_app::requests::click_spec::ClickSpec;
 use yunling_domain::ApplicationId;
 use yunling_domain::conversation::{AddRefusal, Record, Ringback, Segment};
 use yunling_domain::event::{ConversationEvent, EventBody};
@@ -156,7 +156,8 @@ async fn third_parties_are_taken_one_at_a_time() {
     assert_eq!(foreign, Err(NotAdded::Unknown));
     assert!(exchange.talks().state(&stranger, &clicked.conversation).is_none());
     exchange.talks().cancel(&stranger, &clicked.conversation);
-    let closed = yunling_app::click::AdditionSpec { callee: side("12306"), ..third() };
+    let closed =
+        yunling_app::requests::click_spec::AdditionSpec { callee: side("12306"), ..third() };
     assert!(matches!(add(closed).await, Err(NotAdded::Busy(Busy::Refused { .. }))));
     add(third()).await.expect("two are connected");
     assert_eq!(add(third()).await, refused(AddRefusal::AlreadyThree));

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use yunling_app::App;
-use yunling_app::directory::Directory;
+use yunling_app::config::directory::Directory;
 use yunling_domain::trunk_health::TrunkState;
 use yunling_switch_contract::{Engine, TrunkPlan};
 

@@ -88,7 +88,7 @@ where
 }
 
 /// The function in which a closure is written, from the name of its type:
-/// `yunling_app::store_call::run<T>::{{closure}}::{{closure}}` is of `yunling_app::store_call::run`.
+/// `yunling_app::requests::store_call<T>::{{closure}}::{{closure}}` is of `yunling_app::requests::store_call`.
 fn function_of(closure: &'static str) -> &'static str {
     let end = closure.find(['<', '{']).unwrap_or(closure.len());
     closure[..end].trim_end_matches(':')

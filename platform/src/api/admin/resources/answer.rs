@@ -4,8 +4,8 @@ use poem::Response;
 use poem::http::{StatusCode, header};
 use serde_json::{Map, Value, json};
 use yunling_app::Refusal;
-use yunling_app::apply::Plan;
-use yunling_app::resources::{Put, ResourceView};
+use yunling_app::provisioning::apply::Plan;
+use yunling_app::provisioning::resources::{Put, ResourceView};
 
 use crate::api::admin::query::shown;
 

@@ -1,7 +1,7 @@
 //! Which collections there are, and what their operations are called.
 
 use poem::http::Method;
-use yunling_app::documents::ResourceKind;
+use yunling_app::config::documents::ResourceKind;
 
 use crate::api::tags::Tags;
 

@@ -11,8 +11,8 @@ use poem_openapi::registry::{
 use poem_openapi::types::Type as _;
 use poem_openapi::{ApiExtractor, ApiResponse as _, Tags as _};
 use serde_json::{Value, json};
-use yunling_app::documents;
-use yunling_app::principal::{ReadSettings, WriteSettings};
+use yunling_app::auth::{ReadSettings, WriteSettings};
+use yunling_app::config::documents;
 
 use super::collection::{COLLECTIONS, Collection, Operation, Whose};
 use crate::api::admin::Problem;

@@ -60,7 +60,7 @@ fn of_operation(collection: &Collection, example: &Value, operation: Operation) 
 /// Each account's collection with the key and the document of its example, whoever is referred to first.
 #[cfg(test)]
 pub(in crate::api) fn of_accounts()
--> Vec<(yunling_app::documents::ResourceKind, &'static str, String, Value)> {
+-> Vec<(yunling_app::config::documents::ResourceKind, &'static str, String, Value)> {
     let documents: Value = serde_json::from_str(DOCUMENTS).expect("it is sound");
     let accounts = COLLECTIONS.iter().filter(|one| one.whose == super::collection::Whose::Accounts);
     let mut all: Vec<_> = accounts

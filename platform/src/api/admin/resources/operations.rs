@@ -6,11 +6,12 @@ use poem::{Request, RequestBody, Response, Result};
 use poem_openapi::param::{Header, Path, Query};
 use poem_openapi::{ApiExtractor, ExtractParamOptions};
 use serde_json::{Map, Value, json};
-use yunling_app::condition::Condition;
-use yunling_app::principal::{
+use yunling_app::auth::{
     ManageAccounts, ManageUsers, ReadMedia, ReadSettings, WriteMedia, WriteSettings,
 };
-use yunling_app::resources::{self, Editor, Reader, Sent};
+use yunling_app::provisioning::resources;
+use yunling_app::provisioning::resources::{Editor, Reader, Sent};
+use yunling_app::requests::condition::Condition;
 use yunling_app::{App, Refusal};
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL, MALFORMED_JSON};
 

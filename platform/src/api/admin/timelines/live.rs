@@ -1,7 +1,7 @@
 //! Conversations that are under way, as the admin API lists them.
 
 use poem_openapi::Object;
-use yunling_app::timeline;
+use yunling_app::conversations::timeline;
 
 use super::super::query::shown;
 

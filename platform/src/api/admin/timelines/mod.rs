@@ -13,8 +13,9 @@ use poem_openapi::payload::{EventStream, Json};
 use poem_openapi::types::ToJSON as _;
 use poem_openapi::{ApiResponse, OpenApi};
 use yunling_app::App;
-use yunling_app::principal::ReadCalls;
-use yunling_app::timeline::{self, Entry};
+use yunling_app::auth::ReadCalls;
+use yunling_app::conversations::timeline;
+use yunling_app::conversations::timeline::Entry;
 
 use self::live::{LiveConversation, LiveConversations};
 use self::view::{ConversationTimeline, TimelineEvent};

@@ -4,7 +4,7 @@ use poem_openapi::Object;
 use poem_openapi::types::Any;
 use serde_json::Value;
 use yunling_app::App;
-use yunling_app::timeline::{Entry, Leg, Quality, Timeline};
+use yunling_app::conversations::timeline::{Entry, Leg, Quality, Timeline};
 use yunling_domain::Micros;
 
 use super::super::bilingual::Bilingual;

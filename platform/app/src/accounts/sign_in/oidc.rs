@@ -1,0 +1,276 @@
+//! Signing in by somebody else's word: OpenID Connect, the authorization code flow with PKCE
+//! (RFC 7636), state and nonce. What has to be remembered in between is sealed and kept by the
+//! browser. Only users that there are, or who were invited, come in, by the address that the provider
+//! has verified. What goes over the network is the caller's.
+
+use super::{Client, Opened, entitled, open};
+use crate::accounts::users::{is_backed, join_invited};
+use crate::config::documents::Email;
+use crate::config::settings::OidcProvider;
+use crate::secrets::{Plain, Sealed};
+use crate::{App, Refusal};
+use aws_lc_rs::digest::{SHA256, digest};
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64URL;
+use jsonwebtoken::jwk::Jwk;
+use jsonwebtoken::{Algorithm, DecodingKey, Validation};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use yunling_domain::Micros;
+use yunling_domain::error_code::{CHOOSE_ACCOUNT, INTERNAL, PROVIDER_REFUSED};
+use yunling_store::invitations::Invitation;
+use yunling_store::invitations::platform_side::of_email;
+
+/// How long somebody may take at the provider.
+const TAKES_AT_MOST_MS: i64 = 600_000;
+/// How far the provider's clock may be off, seconds.
+const CLOCK_OFF_S: i64 = 60;
+/// Signatures that a provider's public key checks. None is made with a secret that we know too.
+const ALGORITHMS: [Algorithm; 9] = [
+    Algorithm::RS256,
+    Algorithm::RS384,
+    Algorithm::RS512,
+    Algorithm::PS256,
+    Algorithm::PS384,
+    Algorithm::PS512,
+    Algorithm::ES256,
+    Algorithm::ES384,
+    Algorithm::EdDSA,
+];
+
+/// What a provider says of itself (OpenID Connect Discovery 1.0 §3).
+#[derive(Debug, Clone, Deserialize)]
+pub struct Metadata {
+    /// Its name in tokens.
+    pub issuer: String,
+    /// Where people go.
+    pub authorization_endpoint: String,
+    /// Where a code is exchanged.
+    pub token_endpoint: String,
+    /// Where its keys are.
+    pub jwks_uri: String,
+    /// How it wants our password.
+    #[serde(default)]
+    pub token_endpoint_auth_methods_supported: Vec<String>,
+}
+
+/// A sign-in that is under way.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Attempt {
+    state: String,
+    nonce: String,
+    /// The proof that the code comes back to who asked for it.
+    pub verifier: String,
+    account: Option<String>,
+    until: Micros,
+}
+
+/// Where the browser goes, and what it keeps.
+#[derive(Debug)]
+pub struct Begun {
+    /// The provider's page.
+    pub url: String,
+    /// The sealed attempt.
+    pub kept: String,
+}
+
+/// Where the provider sends the browser back to.
+pub fn callback_url(app: &App, provider: &OidcProvider) -> String {
+    let name = provider.name.as_str();
+    format!("{}/api/v1/oidc/{name}/callback", app.settings().public_url())
+}
+
+/// Begins to sign in.
+///
+/// # Errors
+/// `PROVIDER_REFUSED` where the provider says that it is somebody else, or has no sound address.
+pub fn begin(
+    app: &App,
+    provider: &OidcProvider,
+    metadata: &Metadata,
+    account: Option<String>,
+) -> Result<Begun, Refusal> {
+    if metadata.issuer.trim_end_matches('/') != provider.issuer() {
+        let detail = format!("the provider calls itself {}", metadata.issuer);
+        return Err(Refusal::new(PROVIDER_REFUSED).with_detail(detail));
+    }
+    let fresh = || {
+        let mut bytes = [0; 32];
+        app.random().fill(&mut bytes);
+        BASE64URL.encode(bytes)
+    };
+    let (state, nonce, verifier) = (fresh(), fresh(), fresh());
+    let mut url = url::Url::parse(&metadata.authorization_endpoint).map_err(|error| {
+        Refusal::new(PROVIDER_REFUSED).with_detail(format!("authorization_endpoint: {error}"))
+    })?;
+    url.query_pairs_mut()
+        .append_pair("response_type", "code")
+        .append_pair("client_id", &provider.client_id)
+        .append_pair("redirect_uri", &callback_url(app, provider))
+        .append_pair("scope", "openid email profile")
+        .append_pair("state", &state)
+        .append_pair("nonce", &nonce)
+        .append_pair("code_challenge", &BASE64URL.encode(digest(&SHA256, verifier.as_bytes())))
+        .append_pair("code_challenge_method", "S256");
+    let until = app.clock().now().plus_ms(TAKES_AT_MOST_MS);
+    let attempt = Attempt { state, nonce, verifier, account, until };
+    let text = serde_json::to_string(&attempt).map_err(|error| {
+        tracing::error!(%error, "a sign-in by a provider cannot be sealed");
+        Refusal::new(INTERNAL)
+    })?;
+    let sealed = app.keyring().seal(&place(provider), &Plain::new(text), app.random());
+    Ok(Begun { url: url.into(), kept: sealed.as_stored().to_owned() })
+}
+
+/// The attempt that a browser comes back from.
+///
+/// # Errors
+/// `PROVIDER_REFUSED`: it did not begin here, not with this provider, or too long ago.
+pub fn resume(
+    app: &App,
+    provider: &OidcProvider,
+    kept: &str,
+    state: &str,
+) -> Result<Attempt, Refusal> {
+    let text = app.keyring().unseal(&place(provider), &Sealed::of_stored(kept)).ok();
+    let attempt = text.and_then(|text| serde_json::from_str::<Attempt>(text.expose()).ok());
+    let is_it = |attempt: &Attempt| attempt.state == state && app.clock().now() < attempt.until;
+    attempt.filter(is_it).ok_or_else(|| {
+        let detail = "this browser has not begun to sign in here, or too long ago: begin again";
+        Refusal::new(PROVIDER_REFUSED).with_detail(detail)
+    })
+}
+
+/// Signs in whom the provider's token names.
+///
+/// # Errors
+/// `PROVIDER_REFUSED`: the token is none for this attempt, or nobody here has its address;
+/// `CHOOSE_ACCOUNT`: several accounts have.
+pub async fn finish(
+    app: &App,
+    provider: &OidcProvider,
+    (metadata, keys): (&Metadata, &Value),
+    attempt: &Attempt,
+    id_token: &str,
+    client: &Client,
+) -> Result<Opened, Refusal> {
+    let refused = |detail: &str| Refusal::new(PROVIDER_REFUSED).with_detail(detail);
+    let rules = Rules {
+        issuer: &metadata.issuer,
+        client_id: &provider.client_id,
+        nonce: &attempt.nonce,
+        trust_email: provider.trust_email,
+    };
+    let email = email_of(id_token, keys, &rules, app.clock().now()).map_err(refused)?;
+    let accounts = accounts_of(app, &email, attempt.account.as_deref()).await?;
+    let [account] = accounts.as_slice() else {
+        return Err(match accounts.len() {
+            0 => refused(&format!("nobody here has the address {email}: ask for an invitation")),
+            _ => Refusal::new(CHOOSE_ACCOUNT),
+        });
+    };
+    let user = entitled(app, account, &email)
+        .ok_or_else(|| refused(&format!("{email} may not sign in at present")))?;
+    open(app, &user, client, "provider").await
+}
+
+/// The accounts that have this address as a user. Where none has, whoever was invited becomes one.
+async fn accounts_of(
+    app: &App,
+    email: &str,
+    chosen: Option<&str>,
+) -> Result<Vec<yunling_domain::AccountId>, Refusal> {
+    let fits = |account: &yunling_domain::AccountId| {
+        chosen.is_none_or(|chosen| chosen == account.as_str())
+    };
+    let directory = app.directory();
+    let users = directory.users(email).iter().map(|user| user.account.clone());
+    let accounts: Vec<_> = users.filter(fits).collect();
+    if !accounts.is_empty() {
+        return Ok(accounts);
+    }
+    let invited = of_email(app.store().reader(), email, app.clock().now()).await?;
+    let holds = |link: &Invitation| fits(&link.account) && is_backed(&directory, link);
+    let mut invited: Vec<_> = invited.into_iter().filter(holds).collect();
+    if invited.len() > 1 {
+        return Ok(invited.into_iter().map(|link| link.account).collect());
+    }
+    let Some(link) = invited.pop() else { return Ok(Vec::new()) };
+    let account = link.account.clone();
+    join_invited(app, link).await?;
+    Ok(vec![account])
+}
+
+fn place(provider: &OidcProvider) -> String {
+    format!("oidc/{}", provider.name.as_str())
+}
+
+/// What a token has to say.
+struct Rules<'a> {
+    issuer: &'a str,
+    client_id: &'a str,
+    nonce: &'a str,
+    trust_email: bool,
+}
+
+/// The claims of an ID token that we look at (OpenID Connect Core 1.0 §2).
+#[derive(Deserialize)]
+struct Claims {
+    exp: i64,
+    nonce: Option<String>,
+    azp: Option<String>,
+    email: Option<String>,
+    /// A truth value; some providers write it as a text.
+    email_verified: Option<Value>,
+}
+
+/// The verified address in an ID token (OpenID Connect Core 1.0 §3.1.3.7).
+fn email_of(
+    token: &str,
+    keys: &Value,
+    rules: &Rules<'_>,
+    now: Micros,
+) -> Result<String, &'static str> {
+    let header = jsonwebtoken::decode_header(token).map_err(|_| "its token is no JWT")?;
+    if header.crit.is_some() || !ALGORITHMS.contains(&header.alg) {
+        return Err("its token is not signed with a key of its own");
+    }
+    let key = key_named(keys, header.kid.as_deref());
+    let key = key.ok_or("its token is signed with a key that it does not have")?;
+    let mut checks = Validation::new(header.alg);
+    checks.set_issuer(&[rules.issuer]);
+    checks.set_audience(&[rules.client_id]);
+    checks.set_required_spec_claims(&["iss", "aud", "exp"]);
+    // By the library's own clock; ours is below.
+    checks.validate_exp = false;
+    let claims = jsonwebtoken::decode::<Claims>(token, &key, &checks)
+        .map_err(|_| "its token is not signed by it, or not for us")?
+        .claims;
+    if now.second() >= claims.exp.saturating_add(CLOCK_OFF_S) {
+        return Err("its token has expired");
+    }
+    if claims.nonce.as_deref() != Some(rules.nonce) {
+        return Err("its token is of another sign-in");
+    }
+    if claims.azp.is_some_and(|party| party != rules.client_id) {
+        return Err("its token is for somebody else");
+    }
+    let says_so = |said: &Value| said.as_bool() == Some(true) || said.as_str() == Some("true");
+    if !claims.email_verified.as_ref().map_or(rules.trust_email, says_so) {
+        return Err("it has not verified the e-mail address");
+    }
+    let email = claims.email.and_then(|email| email.parse::<Email>().ok());
+    email.map(|email| email.to_string()).ok_or("it names no e-mail address")
+}
+
+/// The key of this name; without a name the only one that there is.
+fn key_named(set: &Value, name: Option<&str>) -> Option<DecodingKey> {
+    let keys = set["keys"].as_array().into_iter().flatten();
+    // One by one: a set may hold keys of kinds that nobody here has heard of.
+    let keys: Vec<Jwk> = keys.filter_map(|key| Jwk::deserialize(key).ok()).collect();
+    let key = match name {
+        Some(name) => keys.iter().find(|key| key.common.key_id.as_deref() == Some(name))?,
+        None => keys.first().filter(|_| keys.len() == 1)?,
+    };
+    DecodingKey::from_jwk(key).ok()
+}

@@ -1,0 +1,30 @@
+use super::edit::{Edit, Place, edit, nobody, read};
+use super::rights::may_change;
+use crate::auth::{Granted, ManageUsers};
+use crate::config::stored::Owner;
+use crate::{App, Refusal};
+use serde_json::json;
+use yunling_domain::error_code::CONFLICT;
+
+/// Takes a user out of the account. Their sessions end.
+///
+/// # Errors
+/// `NOT_FOUND`; `SCOPE_MISSING`: they may do more than the caller; `LAST_ADMIN`; `CONFLICT` where a file
+/// manages them, which would bring them back.
+pub async fn remove(app: &App, caller: &Granted<ManageUsers>, email: &str) -> Result<(), Refusal> {
+    let place = Place { account: caller.account(), email, who: caller.who() };
+    let scopes = caller.scopes().clone();
+    edit(app, place, move |stored| {
+        let stored = stored.ok_or_else(nobody)?;
+        let doc = read(&stored).ok_or_else(nobody)?;
+        may_change(&scopes, doc.role)?;
+        if let Owner::Set(set) = &stored.owner {
+            return Err(Refusal::new(CONFLICT).with_detail(format!(
+                "managed by {set}, which would bring the user back: remove them there, or disable them here"
+            )));
+        }
+        let detail = json!({ "role": doc.role });
+        Ok(Edit { doc: None, action: "user.remove", detail, keeps: None, uses: None })
+    })
+    .await
+}

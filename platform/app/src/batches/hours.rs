@@ -1,0 +1,59 @@
+//! The hours in which batches may call (`calls.batch_hours`): outside of them they stand still. Who
+//! sends a hundred thousand numbers in the evening wakes nobody at night.
+
+use crate::App;
+use std::collections::BTreeSet;
+use yunling_domain::campaign::{Opening, Schedule, Window};
+use yunling_domain::{AccountId, Micros};
+
+/// Until when the batches of an account stand still; nothing while they may call, and where the
+/// operator has set no hours. The hours are those of the account's zone.
+pub fn closed_until(app: &App, account: &AccountId, now: Micros) -> Option<Micros> {
+    let hours = app.settings().calls.batch_hours?;
+    let directory = app.directory();
+    let zone = directory.account(account).map_or(app.settings().zone.0, |account| account.zone);
+    let schedule = Schedule {
+        starts_at: None,
+        ends_at: None,
+        windows: vec![Window::daily(hours.from, hours.to)],
+        holidays: BTreeSet::new(),
+    };
+    match schedule.at(zone, now) {
+        Opening::Opens { at, .. } => Some(at),
+        // Hours of every day are never over: the settings were refused where they have no length.
+        Opening::Open { .. } | Opening::Over => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::settings::CampaignHours;
+    use crate::fakes::{ACCOUNT, World};
+    use crate::ports::Clock as _;
+    use yunling_domain::campaign::TimeOfDay;
+
+    #[tokio::test]
+    async fn batches_stand_still_at_night_where_the_operator_says_so() {
+        let mut world = World::open().await;
+        let account = AccountId::new(ACCOUNT);
+        // 14:00 in Shanghai.
+        let start = world.clock.now();
+        let after_h = |hours: i64| start.plus_ms(hours * 3_600_000);
+        assert_eq!(closed_until(&world.app, &account, after_h(12)), None, "no hours are set");
+
+        let mut settings = world.app.settings().clone();
+        settings.calls.batch_hours = Some(CampaignHours {
+            from: TimeOfDay::from_minutes(8 * 60),
+            to: TimeOfDay::from_minutes(21 * 60),
+        });
+        world.app = world.reopened_under(settings).await;
+        // (hours from then, when they go on, in hours from then)
+        let cases =
+            [(0, None), (6, None), (7, Some(18)), (12, Some(18)), (18, None), (31, Some(42))];
+        for (at, opens) in cases {
+            let found = closed_until(&world.app, &account, after_h(at));
+            assert_eq!(found, opens.map(after_h), "{at} hours later");
+        }
+    }
+}

@@ -1,0 +1,14 @@
+//! Batches of voice notices.
+
+pub mod change;
+pub mod feed;
+pub mod get;
+pub mod hours;
+pub mod list;
+pub mod submit;
+
+pub use change::change;
+pub use feed::feed;
+pub use get::get;
+pub use list::list;
+pub use submit::submit;

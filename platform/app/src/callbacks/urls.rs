@@ -1,0 +1,58 @@
+//! Chooses a callback's URL: the request's own, or else the application's current one.
+
+use crate::config::directory::Application;
+use serde_json::Value;
+use yunling_store::deliveries::UrlSource;
+
+/// The application's URL for one kind of callback.
+pub fn of_application(application: &Application, source: UrlSource) -> Option<&str> {
+    match source {
+        UrlSource::Notice => application.notice_url.as_deref(),
+        UrlSource::Status => application.status_url.as_deref(),
+        UrlSource::Cdr => application.cdr_url.as_deref(),
+        UrlSource::Recording => application.recording_url.as_deref(),
+    }
+}
+
+/// The keys of a request's stored `urls`: the URL, and whether it is inherited.
+fn keys(source: UrlSource) -> (&'static str, &'static str) {
+    match source {
+        UrlSource::Notice | UrlSource::Cdr => ("cdr", "cdrInherited"),
+        UrlSource::Status => ("status", "statusInherited"),
+        UrlSource::Recording => ("recording", "recordingInherited"),
+    }
+}
+
+/// Adds a URL to a request's `urls`. An inherited one is stored too, in case the application
+/// loses it before the call ends.
+pub(crate) fn store(
+    urls: &mut Value,
+    source: UrlSource,
+    explicit: Option<String>,
+    application: &Application,
+) {
+    let (url, inherited) = keys(source);
+    if explicit.is_none() {
+        urls[inherited] = true.into();
+    }
+    urls[url] = explicit.as_deref().or(of_application(application, source)).into();
+}
+
+/// The URL that the request itself gave.
+pub(crate) fn explicit(urls: &Value, source: UrlSource) -> Option<String> {
+    let (url, inherited) = keys(source);
+    urls[url].as_str().filter(|_| urls[inherited] != true).map(str::to_owned)
+}
+
+/// Where a request's callback goes now, with the source if the URL is inherited.
+pub(crate) fn resolve(
+    urls: &Value,
+    source: UrlSource,
+    application: Option<&Application>,
+) -> Option<(String, Option<UrlSource>)> {
+    if let Some(url) = explicit(urls, source) {
+        return Some((url, None));
+    }
+    let current = application.and_then(|application| of_application(application, source));
+    Some((current.or(urls[keys(source).0].as_str())?.to_owned(), Some(source)))
+}

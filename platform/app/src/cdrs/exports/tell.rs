@@ -1,0 +1,95 @@
+//! Tells a customer's system that a file is ready, or will never be: the addition `cdr.export`.
+
+use crate::auth::{Granted, Scope, ScopeKind};
+use crate::{App, Refusal};
+use serde_json::json;
+use yunling_domain::error_code::{BAD_PARAMETER, NO_CDR_URL, SCOPE_MISSING};
+use yunling_domain::{IdKind, Micros};
+use yunling_store::deliveries::NewDelivery;
+use yunling_store::deliveries::UrlSource;
+use yunling_store::exports::platform_side::ExportEnd;
+use yunling_store::exports::{Export, ExportFormat, Progress};
+
+use super::order::ExportOrder;
+use super::push;
+
+/// As the API names it.
+const FIELD: &str = "notifyApplication";
+
+/// Refuses a caller who may send no callbacks, and an application that the account does not have or that
+/// could not be told.
+///
+/// # Errors
+/// `SCOPE_MISSING`, `BAD_PARAMETER`, `NO_CDR_URL`.
+pub(super) fn check<S: ScopeKind>(
+    app: &App,
+    caller: &Granted<S>,
+    wanted: &ExportOrder,
+) -> Result<(), Refusal> {
+    let is_sent = wanted.format == ExportFormat::Push || wanted.tells.is_some();
+    if is_sent && !caller.scopes().include(Scope::ResendDeliveries) {
+        let detail = format!("callbacks need the scope {}", Scope::ResendDeliveries);
+        return Err(Refusal::new(SCOPE_MISSING).with_detail(detail));
+    }
+    let Some(application) = &wanted.tells else { return Ok(()) };
+    if app.directory().application(caller.account(), application).is_none() {
+        let detail = format!("the account has no application {application}");
+        return Err(Refusal::field(BAD_PARAMETER, FIELD, detail));
+    }
+    if push::url(app, caller.account(), application).is_none() {
+        let detail = format!("the application {application} has no cdr_url");
+        return Err(Refusal::field(NO_CDR_URL, FIELD, detail));
+    }
+    Ok(())
+}
+
+/// The callback, where somebody wants it; every value a string, an absent one `""`, as in the others.
+/// The file's address needs credentials: callbacks are kept, and read by people who may not see what
+/// the file shows.
+pub(super) fn callback(
+    app: &App,
+    export: &Export,
+    whole: Option<&Progress>,
+    end: &ExportEnd,
+) -> Option<NewDelivery> {
+    let ordered = &export.ordered;
+    let application = ordered.tells.clone()?;
+    let Some(url) = push::url(app, &ordered.account, &application) else {
+        tracing::warn!(export = ordered.id, %application, "nobody is told of an export: there is no cdr_url any more");
+        return None;
+    };
+    let directory = app.directory();
+    let account = directory.account(&ordered.account);
+    let zone = account.map_or(app.settings().zone.0, |account| account.zone);
+    let stamp = |at: Option<Micros>| at.map(|at| at.stamp14(zone)).unwrap_or_default();
+    let file = whole.filter(|_| ordered.format != ExportFormat::Push);
+    let base = app.settings().public_url();
+    let body = json!({
+        "type": "cdr.export",
+        "exportId": ordered.id,
+        "accountSid": ordered.account.as_str(),
+        "appSid": application.as_str(),
+        "state": if end.failure.is_none() { "ready" } else { "failed" },
+        "failure": end.failure.as_deref().unwrap_or_default(),
+        "format": ordered.format.as_str(),
+        "scheduleId": ordered.schedule.as_deref().unwrap_or_default(),
+        "since": stamp(ordered.filter.started.from),
+        "until": stamp(ordered.filter.started.to),
+        "records": whole.map(|whole| whole.records.to_string()).unwrap_or_default(),
+        "octets": file.map(|file| file.octets.to_string()).unwrap_or_default(),
+        "fileUrl": file.map(|_| format!("{base}/api/v1/cdr-exports/{}/file", ordered.id)).unwrap_or_default(),
+        "expireTime": stamp(end.expires_at.filter(|_| file.is_some())),
+    });
+    Some(NewDelivery {
+        // Not the export's own: one that has failed may be tried again, and ends again.
+        id: format!("msg_{}", app.ids().mint(IdKind::Export)),
+        application,
+        conversation_id: None,
+        seq: 0,
+        kind: "cdr.export".to_owned(),
+        url,
+        url_source: Some(UrlSource::Cdr),
+        body: body.to_string(),
+        created_at: end.at,
+    })
+}

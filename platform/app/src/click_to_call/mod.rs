@@ -1,0 +1,14 @@
+//! Click-to-call: starting, reading, extending and cancelling conversations.
+
+pub mod add_party;
+pub mod cancel;
+pub mod get;
+pub mod list;
+pub mod submit;
+pub mod voices;
+
+pub use add_party::add_party;
+pub use cancel::cancel;
+pub use get::get;
+pub use list::list;
+pub use submit::submit;

@@ -1,0 +1,107 @@
+//! Adds the numbers of a CSV, text or .xlsx file to the account's do-not-call list.
+
+use super::note;
+use crate::auth::{Granted, SendNotices};
+use crate::requests::list_text;
+use crate::{App, Refusal, background};
+use std::collections::HashSet;
+use std::sync::Arc;
+use yunling_domain::csv;
+use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
+use yunling_domain::{Micros, Number};
+use yunling_store::audit::{self, AuditEntry};
+use yunling_store::do_not_call::{self, Listed};
+use yunling_store::{BULK_ROWS, Lane, StoreError};
+
+/// How many rejected rows are reported individually.
+const MAX_REASONS: usize = 10_000;
+
+/// What came of a file.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Uploaded {
+    /// Numbers that are on the list now and were not before.
+    pub added: u64,
+    /// Numbers that were there.
+    pub known: u64,
+    /// Numbers that the file repeats.
+    pub duplicates: u64,
+    /// Rows that were not listed, or only in part.
+    pub rejected: u64,
+    /// The first of them: line and reason.
+    pub reasons: Vec<(u32, String)>,
+}
+
+/// Takes the file in. Numbers are on the list some hundreds at a time; a file that was not taken to
+/// its end may be sent again.
+///
+/// # Errors
+/// `BAD_PARAMETER` for a file that is empty or no text; a fault of the database's.
+pub async fn run(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    file: Arc<[u8]>,
+) -> Result<Uploaded, Refusal> {
+    if file.is_empty() {
+        let expected = "the file is empty: expected a number on each line";
+        return Err(Refusal::field(BAD_PARAMETER, "body", expected));
+    }
+    let (now, who) = (app.clock().now(), caller.who().to_owned());
+    let added_by = who.clone();
+    let reading = background::run(move || read(&file, &added_by, now));
+    let (listed, mut uploaded) = reading.await.unwrap_or_else(|error| {
+        tracing::error!(%error, "reading a do-not-call list failed");
+        Err(Refusal::new(INTERNAL))
+    })?;
+    let writer = app.store().writer();
+    for turn in listed.chunks(BULK_ROWS) {
+        let (account, turn) = (caller.account().clone(), turn.to_vec());
+        let count = turn.len() as u64;
+        let added = writer
+            .write_patiently(Lane::Bulk, move |tx| {
+                Box::pin(async move { do_not_call::add(tx, &account, &turn, now).await })
+            })
+            .await?;
+        uploaded.added += added;
+        uploaded.known += count - added;
+    }
+    let entry = AuditEntry {
+        at: now,
+        account: caller.account().clone(),
+        who,
+        action: "do_not_call.upload".to_owned(),
+        object: "do_not_call".to_owned(),
+        detail: serde_json::json!({ "added": uploaded.added, "rejected": uploaded.rejected }),
+    };
+    writer
+        .write_patiently(Lane::Live, move |tx| {
+            Box::pin(async move { audit::append(tx, &entry).await })
+        })
+        .await
+        .map_err(|error: StoreError| Refusal::from(error))?;
+    app.poke().dispatcher();
+    Ok(uploaded)
+}
+
+fn read(file: &[u8], added_by: &str, now: Micros) -> Result<(Vec<Listed>, Uploaded), Refusal> {
+    let text = list_text::read(file)?;
+    let (mut listed, mut uploaded) = (Vec::new(), Uploaded::default());
+    let mut seen = HashSet::new();
+    for row in csv::do_not_call::rows(&text) {
+        let note = note(&row.note);
+        for number in row.numbers.iter().map(Number::stored) {
+            if seen.insert(number.clone()) {
+                let (note, added_by) = (note.clone(), added_by.to_owned());
+                listed.push(Listed { number, note, added_by, added_at: now });
+            } else {
+                uploaded.duplicates += 1;
+            }
+        }
+        if let Some(problem) = row.problem {
+            uploaded.rejected += 1;
+            if uploaded.reasons.len() < MAX_REASONS {
+                uploaded.reasons.push((row.line, problem));
+            }
+        }
+    }
+    Ok((listed, uploaded))
+}

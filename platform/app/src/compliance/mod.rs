@@ -1,0 +1,8 @@
+//! Do-not-call lists, per-callee caps and number masking.
+
+pub mod callee_caps;
+pub mod do_not_call;
+pub(crate) mod number_privacy;
+pub mod policy;
+
+pub use policy::get_policy;

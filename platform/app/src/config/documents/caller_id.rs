@@ -1,0 +1,59 @@
+use super::described::document;
+use super::document::Reference;
+use super::{Name, ResourceKind, Sid};
+use crate::config::yaml::Parsed;
+use std::fmt;
+use std::str::FromStr;
+use yunling_domain::{Number, NumberClass};
+
+document! {
+    /// A line number that an account may show.
+    pub struct CallerIdDoc {
+        /// The number (docs/spec/RESOLUTIONS.md, "Numbers").
+        pub number: Parsed<LineNumber>,
+        /// The trunks that carry it, in order: failover follows it.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        pub trunks: Vec<Parsed<Name>>,
+        /// Short for a list of one.
+        #[serde(skip_serializing)]
+        pub trunk: Option<Parsed<Name>>,
+        /// The applications that may show it; absent: all of the account's.
+        pub applications: Option<Vec<Parsed<Sid>>>,
+        /// Its place among the account's lines, from 0: the first that an application may show is its
+        /// default `from`. Absent: the last, and in an account's own file its place there.
+        pub position: Option<u32>,
+    }
+}
+
+impl CallerIdDoc {
+    pub(super) fn references(&self) -> impl Iterator<Item = Reference> {
+        let trunks = self.trunks.iter().map(|trunk| (ResourceKind::Trunk, trunk.to_string()));
+        let applications = self.applications.iter().flatten();
+        trunks.chain(applications.map(|sid| (ResourceKind::Application, sid.to_string())))
+    }
+}
+
+/// A number that can be shown: any of the grammar but emergency numbers. Prints its national form.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct LineNumber(pub Number);
+
+impl FromStr for LineNumber {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let number =
+            Number::parse_dialable(text).map_err(|error| format!("{error}, found {text:?}"))?;
+        match number.class() {
+            NumberClass::Emergency => {
+                Err(format!("an emergency number is nobody's line, found {text:?}"))
+            }
+            _ => Ok(Self(number)),
+        }
+    }
+}
+
+impl fmt::Display for LineNumber {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.0.national())
+    }
+}

@@ -1,0 +1,294 @@
+//! What documents look like to whoever writes them by program: an OpenAPI 3.0 schema of each, made
+//! from the same declaration by which serde reads them, so that the two cannot differ.
+
+use super::{
+    AccountDoc, AgentDoc, AgentNumber, ApplicationDoc, AreaCode, Authorities, CallbackUrl,
+    CallerIdDoc, CallerIdPoolDoc, CertificateFingerprint, DestinationClass, Email, FlowDoc,
+    FromDomain, InboundNumberDoc, LineNumber, MediaDoc, MediaName, Name, Positive, PressedKey,
+    QueueDoc, RegisterUser, RouteDoc, ScheduleDoc, SecretField, Sid, TrunkDoc, TrunkUri, UserDoc,
+    WebOrigin, Within,
+};
+use crate::config::yaml::{Parsed, Text, Zone};
+use chrono::NaiveDate;
+use serde_json::{Map, Value, json};
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use yunling_domain::campaign::TimeOfDay;
+use yunling_domain::numbers::Prefix;
+use yunling_domain::{Lang, NumberFormat};
+
+/// The schemas of documents and their parts, by name.
+pub type Schemas = BTreeMap<String, Value>;
+
+/// The schemas of every document that can be sent, and of their parts.
+pub fn schemas() -> Schemas {
+    let mut schemas = Schemas::new();
+    for schema in [
+        TrunkDoc::schema,
+        RouteDoc::schema,
+        AccountDoc::schema,
+        UserDoc::schema,
+        ApplicationDoc::schema,
+        MediaDoc::schema,
+        CallerIdDoc::schema,
+        CallerIdPoolDoc::schema,
+        ScheduleDoc::schema,
+        QueueDoc::schema,
+        AgentDoc::schema,
+        FlowDoc::schema,
+        InboundNumberDoc::schema,
+    ] {
+        schema(&mut schemas);
+    }
+    schemas
+}
+
+/// Something that can stand in a document.
+pub(crate) trait Described {
+    /// Whether a field of this type may be left out.
+    const MAY_BE_ABSENT: bool = false;
+    /// Whether it is taken and never shown.
+    const IS_SECRET: bool = false;
+
+    /// Its schema. What has a name puts itself into `schemas` and gives a reference.
+    fn schema(schemas: &mut Schemas) -> Value;
+}
+
+/// One field of a document, as declared.
+pub(crate) struct Field {
+    pub(crate) name: &'static str,
+    pub(crate) doc: &'static [&'static str],
+    /// What stands in its `serde` attributes.
+    pub(crate) serde: &'static str,
+    pub(crate) may_be_absent: bool,
+    pub(crate) is_secret: bool,
+    pub(crate) schema: fn(&mut Schemas) -> Value,
+}
+
+impl Field {
+    fn says(&self, word: &str) -> bool {
+        self.serde.split([',', ' ', '=']).any(|said| said == word)
+    }
+
+    /// Children are documents of their own, and a document that is sent has no files beside it.
+    fn is_sent(&self) -> bool {
+        self.is_secret || !self.says("skip_serializing")
+    }
+}
+
+/// Puts a document into `schemas` and gives the reference to it.
+pub(crate) fn object(schemas: &mut Schemas, name: &str, doc: &[&str], fields: &[Field]) -> Value {
+    let name = format!("{}Document", name.strip_suffix("Doc").unwrap_or(name));
+    if !schemas.contains_key(&name) {
+        // Before its fields: one of them may hold it again.
+        schemas.insert(name.clone(), Value::Null);
+        let (mut properties, mut required) = (Map::new(), Vec::new());
+        for field in fields.iter().filter(|field| field.is_sent()) {
+            let schema = (field.schema)(schemas);
+            let name = field.name.trim_start_matches("r#");
+            properties.insert(name.to_owned(), with_words(schema, field.doc));
+            if !field.may_be_absent && !field.says("default") {
+                required.push(name);
+            }
+        }
+        let mut schema = json!({
+            "type": "object", "properties": properties, "additionalProperties": false,
+        });
+        if !required.is_empty() {
+            schema["required"] = json!(required);
+        }
+        schemas.insert(name.clone(), with_words(schema, doc));
+    }
+    json!({ "$ref": format!("#/components/schemas/{name}") })
+}
+
+/// The same with a description. Beside a `$ref` OpenAPI 3.0 reads nothing, so that one is wrapped.
+pub(crate) fn with_words(schema: Value, doc: &[&str]) -> Value {
+    let words = doc.iter().map(|line| line.trim()).collect::<Vec<_>>().join(" ");
+    let words = words.trim().replace("[`", "`").replace("`]", "`");
+    let mut schema = match schema {
+        Value::Object(fields) if fields.contains_key("$ref") => json!({ "allOf": [fields] }),
+        other => other,
+    };
+    if !words.is_empty() {
+        schema["description"] = Value::String(words);
+    }
+    schema
+}
+
+/// Declares a document or a part of one: what serde reads, with its schema. Unknown fields are
+/// refused; an enum's values are written in `snake_case`.
+macro_rules! document {
+    (
+        $(#[doc = $doc:literal])*
+        $(#[derive($($derive:ident),+)])?
+        pub struct $name:ident {
+            $(
+                $(#[doc = $field_doc:literal])*
+                $(#[serde($($serde:tt)*)])*
+                pub $field:ident: $type:ty,
+            )*
+        }
+    ) => {
+        $(#[doc = $doc])*
+        #[derive(Debug, Clone, serde::Serialize, serde::Deserialize $($(, $derive)+)?)]
+        #[serde(deny_unknown_fields)]
+        pub struct $name {
+            $(
+                $(#[doc = $field_doc])*
+                $(#[serde($($serde)*)])*
+                pub $field: $type,
+            )*
+        }
+
+        impl $crate::config::documents::described::Described for $name {
+            fn schema(
+                schemas: &mut $crate::config::documents::described::Schemas,
+            ) -> serde_json::Value {
+                use $crate::config::documents::described::{Described, Field, object};
+                object(schemas, stringify!($name), &[$($doc),*], &[$(Field {
+                    name: stringify!($field),
+                    doc: &[$($field_doc),*],
+                    serde: stringify!($($($serde)*),*),
+                    may_be_absent: <$type as Described>::MAY_BE_ABSENT,
+                    is_secret: <$type as Described>::IS_SECRET,
+                    schema: <$type as Described>::schema,
+                }),*])
+            }
+        }
+    };
+    (
+        $(#[doc = $doc:literal])*
+        pub enum $name:ident {
+            $(
+                $(#[doc = $value_doc:literal])*
+                $value:ident,
+            )+
+        }
+    ) => {
+        $(#[doc = $doc])*
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+        #[serde(rename_all = "snake_case")]
+        pub enum $name {
+            $($(#[doc = $value_doc])* $value,)+
+        }
+
+        impl $crate::config::documents::described::Described for $name {
+            fn schema(_: &mut $crate::config::documents::described::Schemas) -> serde_json::Value {
+                serde_json::json!({ "type": "string", "enum": [$(Self::$value),+] })
+            }
+        }
+    };
+}
+pub(crate) use document;
+
+impl<T: Described> Described for Option<T> {
+    const MAY_BE_ABSENT: bool = true;
+    const IS_SECRET: bool = T::IS_SECRET;
+
+    fn schema(schemas: &mut Schemas) -> Value {
+        T::schema(schemas)
+    }
+}
+
+impl<T: Described> Described for Vec<T> {
+    fn schema(schemas: &mut Schemas) -> Value {
+        json!({ "type": "array", "items": T::schema(schemas) })
+    }
+}
+
+impl<K, T: Described> Described for BTreeMap<K, T> {
+    fn schema(schemas: &mut Schemas) -> Value {
+        json!({ "type": "object", "additionalProperties": T::schema(schemas) })
+    }
+}
+
+impl<T: Described> Described for Parsed<T> {
+    fn schema(schemas: &mut Schemas) -> Value {
+        T::schema(schemas)
+    }
+}
+
+impl<const MAX: usize> Described for Text<MAX> {
+    fn schema(_: &mut Schemas) -> Value {
+        json!({ "type": "string", "minLength": 1, "maxLength": MAX })
+    }
+}
+
+impl<const LEAST: u32, const MOST: u32> Described for Within<LEAST, MOST> {
+    fn schema(_: &mut Schemas) -> Value {
+        json!({ "type": "integer", "minimum": LEAST, "maximum": MOST })
+    }
+}
+
+impl Described for SecretField {
+    const IS_SECRET: bool = true;
+
+    fn schema(_: &mut Schemas) -> Value {
+        let shown = json!({
+            "type": "object",
+            "description": "As it is shown: whoever sends it back leaves the secret as it is.",
+            "properties": { "set": { "type": "boolean" }, "fingerprint": { "type": "string" } },
+            "required": ["set"],
+            "additionalProperties": false,
+        });
+        json!({ "oneOf": [{ "type": "string" }, shown] })
+    }
+}
+
+/// Scalars, each with its schema.
+macro_rules! scalars {
+    ($($type:ty = $schema:tt;)+) => {$(
+        impl Described for $type {
+            fn schema(_: &mut Schemas) -> Value {
+                json!($schema)
+            }
+        }
+    )+};
+}
+
+scalars! {
+    bool = { "type": "boolean" };
+    u32 = { "type": "integer", "minimum": 0, "maximum": 4_294_967_295_u32 };
+    String = { "type": "string" };
+    PathBuf = { "type": "string" };
+    Positive = { "type": "integer", "minimum": 1, "maximum": 1_000_000 };
+    Name = { "type": "string", "pattern": "^[A-Za-z0-9._-]{1,64}$" };
+    Sid = { "type": "string", "pattern": "^[A-Za-z0-9_-]{1,64}$" };
+    MediaName = { "type": "string", "minLength": 1, "maxLength": 128 };
+    Email = { "type": "string", "maxLength": 254 };
+    CallbackUrl = { "type": "string", "format": "uri", "maxLength": 2048 };
+    WebOrigin = { "type": "string", "maxLength": 256 };
+    LineNumber = { "type": "string" };
+    Zone = { "type": "string" };
+    TimeOfDay = { "type": "string", "pattern": "^[0-2][0-9]:[0-5][0-9]$" };
+    AreaCode = { "type": "string", "pattern": "^0[0-9]{2,3}$" };
+    TrunkUri = { "type": "string" };
+    RegisterUser = { "type": "string", "maxLength": 128 };
+    FromDomain = { "type": "string" };
+    Authorities = { "type": "string" };
+    CertificateFingerprint = { "type": "string" };
+    Prefix = { "type": "string" };
+    AgentNumber = { "type": "string", "pattern": "^[0-9]{2,12}$" };
+    PressedKey = { "type": "string", "pattern": "^[0-9*#]$" };
+    NaiveDate = { "type": "string", "format": "date" };
+    Lang = { "type": "string", "enum": ["zh", "en"] };
+}
+
+impl Described for DestinationClass {
+    fn schema(_: &mut Schemas) -> Value {
+        json!({ "type": "string", "enum": Self::names() })
+    }
+}
+
+impl Described for NumberFormat {
+    fn schema(_: &mut Schemas) -> Value {
+        let prefix = json!({
+            "type": "object",
+            "properties": { "prefix": { "type": "string", "pattern": "^[0-9*#+]{1,16}$" } },
+            "required": ["prefix"],
+            "additionalProperties": false,
+        });
+        json!({ "oneOf": [{ "type": "string", "enum": ["national", "e164"] }, prefix] })
+    }
+}

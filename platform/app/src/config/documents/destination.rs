@@ -1,0 +1,41 @@
+use super::described::document;
+use super::document::Reference;
+use super::{AgentNumber, LineNumber, Name, ResourceKind};
+use crate::config::yaml::{FieldPath, Parsed};
+
+document! {
+    /// Where a call goes: exactly one of these.
+    #[derive(Default, PartialEq, Eq)]
+    pub struct DestinationDoc {
+        /// To a queue, for its agents.
+        pub queue: Option<Parsed<Name>>,
+        /// Through a flow.
+        pub flow: Option<Parsed<Name>>,
+        /// To one agent, wherever he is reached.
+        pub agent: Option<Parsed<AgentNumber>>,
+        /// To a telephone outside.
+        pub number: Option<Parsed<LineNumber>>,
+    }
+}
+
+impl DestinationDoc {
+    pub(super) fn problem(&self, at: &FieldPath) -> Option<(FieldPath, String)> {
+        let Self { queue, flow, agent, number } = self;
+        let given = [queue.is_some(), flow.is_some(), agent.is_some(), number.is_some()];
+        let one = given.into_iter().filter(|given| *given).count() == 1;
+        (!one).then(|| (at.clone(), "expected one of queue, flow, agent and number".to_owned()))
+    }
+
+    /// The resource that takes the call next. A number may be one of the account's own.
+    pub(super) fn hop(&self) -> Option<Reference> {
+        let number = self.number.as_ref();
+        self.reference().or(number.map(|number| (ResourceKind::InboundNumber, number.to_string())))
+    }
+
+    pub(super) fn reference(&self) -> Option<Reference> {
+        let queue = self.queue.as_ref().map(|name| (ResourceKind::Queue, name.to_string()));
+        let flow = self.flow.as_ref().map(|name| (ResourceKind::Flow, name.to_string()));
+        let agent = self.agent.as_ref().map(|number| (ResourceKind::Agent, number.to_string()));
+        queue.or(flow).or(agent)
+    }
+}

@@ -1,0 +1,373 @@
+use super::described::document;
+use super::document::Reference;
+use super::flow_paths::{self, Edge};
+use super::queue::PressedKey;
+use super::{CallbackUrl, DestinationDoc, Document, Name, ResourceKind, SayDoc, Sid, Within, say};
+use crate::config::yaml::{FieldPath, Parsed, Text};
+use std::collections::BTreeMap;
+
+document! {
+    /// What a caller goes through before somebody talks to him (IVR): steps that lead to one another.
+    pub struct FlowDoc {
+        /// Its name.
+        pub name: Parsed<Name>,
+        /// For people.
+        pub title: Option<Parsed<Text<128>>>,
+        /// In whose media library its recordings lie; needed where it names one.
+        pub application: Option<Parsed<Sid>>,
+        /// The first step.
+        pub start: Parsed<Name>,
+        /// The steps by name.
+        pub steps: BTreeMap<Parsed<Name>, StepDoc>,
+    }
+}
+
+document! {
+    /// A step: exactly one of these.
+    #[derive(Default)]
+    pub struct StepDoc {
+        /// Says something.
+        pub play: Option<PlayStep>,
+        /// Lets the caller choose by a key.
+        pub menu: Option<MenuStep>,
+        /// Takes digits of the caller: a customer's number, a postal code.
+        pub collect: Option<CollectStep>,
+        /// Parts business hours from the rest.
+        pub hours: Option<HoursStep>,
+        /// Parts calls by what is known of them.
+        pub choose: Option<ChooseStep>,
+        /// Asks the customer's own program.
+        pub ask: Option<AskStep>,
+        /// Lets the caller wait for an agent.
+        pub queue: Option<QueueStep>,
+        /// Passes the call on.
+        pub transfer: Option<TransferStep>,
+        /// Takes a message.
+        pub voicemail: Option<VoicemailStep>,
+        /// Ends the call.
+        pub hang_up: Option<HangUpStep>,
+    }
+}
+
+document! {
+    /// Says something.
+    pub struct PlayStep {
+        /// What is said.
+        pub say: Vec<SayDoc>,
+        /// The step after it.
+        pub next: Parsed<Name>,
+    }
+}
+
+document! {
+    /// Lets the caller choose by a key. Keys are heard while it speaks.
+    pub struct MenuStep {
+        /// What is said.
+        pub say: Vec<SayDoc>,
+        /// The step for each key: `0` to `9`, `*` or `#`.
+        pub keys: BTreeMap<Parsed<PressedKey>, Parsed<Name>>,
+        /// How long a key is waited for after it has spoken, seconds; absent: 5.
+        pub wait_s: Option<Within<1, 60>>,
+        /// How often it is said, where no key or a wrong one comes; absent: 2.
+        pub times: Option<Within<1, 10>>,
+        /// What is said after a key that leads nowhere.
+        pub wrong_key: Option<Vec<SayDoc>>,
+        /// The step for whoever has chosen nothing.
+        pub otherwise: Parsed<Name>,
+    }
+}
+
+document! {
+    /// Takes digits of the caller.
+    pub struct CollectStep {
+        /// What is said.
+        pub say: Vec<SayDoc>,
+        /// Under which name they are known from then on, here and to the customer's programs.
+        pub keep_as: Parsed<Name>,
+        /// The fewest digits; absent: 1.
+        pub min_digits: Option<Within<1, 32>>,
+        /// The most digits, after which it waits for no more; absent: 32.
+        pub max_digits: Option<Within<1, 32>>,
+        /// The key that ends them; absent: `#`.
+        pub end_key: Option<Parsed<PressedKey>>,
+        /// How long the next digit is waited for, seconds; absent: 5.
+        pub wait_s: Option<Within<1, 60>>,
+        /// How often it is asked; absent: 2.
+        pub times: Option<Within<1, 10>>,
+        /// The step after it.
+        pub next: Parsed<Name>,
+        /// The step for whoever has given too few.
+        pub otherwise: Parsed<Name>,
+    }
+}
+
+document! {
+    /// Parts business hours from the rest.
+    pub struct HoursStep {
+        /// The schedule.
+        pub schedule: Parsed<Name>,
+        /// The step within its hours.
+        pub open: Parsed<Name>,
+        /// The step outside of them.
+        pub closed: Parsed<Name>,
+        /// The step on special days without hours; absent: as `closed`.
+        pub holiday: Option<Parsed<Name>>,
+    }
+}
+
+document! {
+    /// Parts calls by what is known of them.
+    pub struct ChooseStep {
+        /// What is looked at: `caller`, `called`, or what a step has kept.
+        pub by: Parsed<Name>,
+        /// The step for each value; one that ends in `*` holds for all that begin so. The longest that
+        /// fits counts.
+        pub cases: BTreeMap<String, Parsed<Name>>,
+        /// The step for all others.
+        pub otherwise: Parsed<Name>,
+    }
+}
+
+document! {
+    /// Asks the customer's own program: a signed POST of what is known of the call. It answers
+    /// `{"next": "step", "keep": {"name": "text"}}`.
+    pub struct AskStep {
+        /// Where.
+        pub url: Parsed<CallbackUrl>,
+        /// How long the answer is waited for, seconds; absent: 5.
+        pub wait_s: Option<Within<1, 15>>,
+        /// The steps that it may name; the first is taken where it names none.
+        pub next: Vec<Parsed<Name>>,
+        /// The step where it does not answer, or names another.
+        pub otherwise: Parsed<Name>,
+    }
+}
+
+document! {
+    /// Lets the caller wait for an agent.
+    pub struct QueueStep {
+        /// The queue.
+        pub queue: Parsed<Name>,
+        /// Before others in the queue: the higher number first; absent: 5.
+        pub priority: Option<Within<1, 10>>,
+        /// What the agent has to know besides what the queue asks for, each with how well at least.
+        pub skills: Option<BTreeMap<Parsed<Name>, Within<1, 10>>>,
+        /// The step where the queue gives the caller up, instead of where the queue would send him.
+        pub otherwise: Option<Parsed<Name>>,
+    }
+}
+
+document! {
+    /// Passes the call on.
+    pub struct TransferStep {
+        /// Where it goes.
+        pub to: DestinationDoc,
+        /// How long it rings there, seconds; absent: 30.
+        pub ring_s: Option<Within<5, 120>>,
+        /// The step where nobody answers; absent: the call ends.
+        pub otherwise: Option<Parsed<Name>>,
+    }
+}
+
+document! {
+    /// Takes a message after a tone. It is kept and told as a recording.
+    pub struct VoicemailStep {
+        /// What is said before the tone.
+        pub say: Vec<SayDoc>,
+        /// The longest message, seconds; absent: 120.
+        pub max_s: Option<Within<5, 600>>,
+        /// The step after it; absent: the call ends.
+        pub next: Option<Parsed<Name>>,
+    }
+}
+
+document! {
+    /// Ends the call.
+    pub struct HangUpStep {
+        /// What is said before; absent: nothing.
+        pub say: Option<Vec<SayDoc>>,
+    }
+}
+
+impl StepDoc {
+    /// Where it leads to, by field.
+    fn edges(&self) -> Vec<(FieldPath, Edge<'_>)> {
+        let mut edges = Vec::new();
+        let root = FieldPath::root();
+        // Whoever does nothing goes on by himself, or is held by the step.
+        let mut by_itself = |step: &str, field: &str, to| {
+            edges.push((root.key(step).key(field), Edge::ByItself(to)));
+        };
+        if let Some(PlayStep { next, .. }) = &self.play {
+            by_itself("play", "next", next);
+        }
+        if let Some(MenuStep { otherwise, .. }) = &self.menu {
+            by_itself("menu", "otherwise", otherwise);
+        }
+        if let Some(CollectStep { otherwise, .. }) = &self.collect {
+            by_itself("collect", "otherwise", otherwise);
+        }
+        if let Some(HoursStep { open, closed, holiday, .. }) = &self.hours {
+            by_itself("hours", "open", open);
+            by_itself("hours", "closed", closed);
+            holiday.iter().for_each(|holiday| by_itself("hours", "holiday", holiday));
+        }
+        if let Some(ChooseStep { cases, otherwise, .. }) = &self.choose {
+            by_itself("choose", "otherwise", otherwise);
+            cases.values().for_each(|to| by_itself("choose", "cases", to));
+        }
+        if let Some(AskStep { next, otherwise, .. }) = &self.ask {
+            by_itself("ask", "otherwise", otherwise);
+            next.iter().for_each(|to| by_itself("ask", "next", to));
+        }
+        let mut by_somebody = |step: &str, field: &str, to| {
+            edges.push((root.key(step).key(field), Edge::BySomebody(to)));
+        };
+        if let Some(MenuStep { keys, .. }) = &self.menu {
+            keys.values().for_each(|to| by_somebody("menu", "keys", to));
+        }
+        if let Some(CollectStep { next, .. }) = &self.collect {
+            by_somebody("collect", "next", next);
+        }
+        if let Some(QueueStep { otherwise: Some(to), .. }) = &self.queue {
+            by_somebody("queue", "otherwise", to);
+        }
+        if let Some(TransferStep { otherwise: Some(to), .. }) = &self.transfer {
+            by_somebody("transfer", "otherwise", to);
+        }
+        if let Some(VoicemailStep { next: Some(to), .. }) = &self.voicemail {
+            by_somebody("voicemail", "next", to);
+        }
+        edges
+    }
+
+    /// What it says, by field.
+    fn said(&self) -> Vec<(FieldPath, &[SayDoc])> {
+        let at = |step: &str, field: &str| FieldPath::root().key(step).key(field);
+        let menu = self.menu.iter().flat_map(|menu| {
+            let wrong = menu.wrong_key.iter().map(|say| (at("menu", "wrong_key"), say.as_slice()));
+            wrong.chain([(at("menu", "say"), menu.say.as_slice())])
+        });
+        let play = self.play.iter().map(|play| (at("play", "say"), play.say.as_slice()));
+        let collect = self.collect.iter().map(|step| (at("collect", "say"), step.say.as_slice()));
+        let mail = self.voicemail.iter().map(|step| (at("voicemail", "say"), step.say.as_slice()));
+        let bye = self.hang_up.iter().filter_map(|step| step.say.as_deref());
+        let bye = bye.map(|say| (at("hang_up", "say"), say));
+        play.chain(menu).chain(collect).chain(mail).chain(bye).collect()
+    }
+
+    fn is_one(&self) -> bool {
+        let Self { play, menu, collect, hours, choose, ask, queue, transfer, voicemail, hang_up } =
+            self;
+        let given = [
+            play.is_some(),
+            menu.is_some(),
+            collect.is_some(),
+            hours.is_some(),
+            choose.is_some(),
+            ask.is_some(),
+            queue.is_some(),
+            transfer.is_some(),
+            voicemail.is_some(),
+            hang_up.is_some(),
+        ];
+        given.into_iter().filter(|given| *given).count() == 1
+    }
+
+    /// What does not fit together in the step itself.
+    fn problems(&self) -> Vec<(FieldPath, String)> {
+        let root = FieldPath::root();
+        let mut problems = Vec::new();
+        if !self.is_one() {
+            let expected = "expected one of play, menu, collect, hours, choose, ask, queue, transfer, voicemail and hang_up";
+            problems.push((root.clone(), expected.to_owned()));
+        }
+        problems.extend(self.said().iter().flat_map(|(at, say)| say::problems(at, say)));
+        if self.menu.as_ref().is_some_and(|menu| menu.keys.is_empty()) {
+            problems.push((root.key("menu").key("keys"), "expected at least one key".to_owned()));
+        }
+        if self.ask.as_ref().is_some_and(|ask| ask.next.is_empty()) {
+            problems.push((root.key("ask").key("next"), "expected at least one step".to_owned()));
+        }
+        if let Some(CollectStep { min_digits: Some(min), max_digits: Some(max), .. }) =
+            &self.collect
+            && min.get() > max.get()
+        {
+            let at = root.key("collect").key("max_digits");
+            problems.push((at, "expected at least min_digits".to_owned()));
+        }
+        let to = root.key("transfer").key("to");
+        problems.extend(self.transfer.iter().filter_map(|step| step.to.problem(&to)));
+        problems
+    }
+
+    fn references(&self) -> impl Iterator<Item = Reference> {
+        let hours =
+            self.hours.iter().map(|step| (ResourceKind::Schedule, step.schedule.to_string()));
+        let queue = self.queue.iter().map(|step| (ResourceKind::Queue, step.queue.to_string()));
+        let transfer = self.transfer.iter().filter_map(|step| step.to.reference());
+        hours.chain(queue).chain(transfer)
+    }
+}
+
+impl FlowDoc {
+    /// The queues and transfer targets that a call reaches without waiting or input.
+    pub(super) fn immediate_hops(&self) -> Vec<Reference> {
+        let passing = self.steps.iter().filter(|(_, step)| {
+            step.play.is_some()
+                || step.hours.is_some()
+                || step.choose.is_some()
+                || step.ask.is_some()
+        });
+        let edges = passing.map(|(name, step)| (name.as_str(), step.edges())).collect();
+        let reached = flow_paths::reached(self.start.as_str(), &edges);
+        let steps = self.steps.iter().filter(|(name, _)| reached.contains(name.as_str()));
+        steps
+            .filter_map(|(_, step)| match &step.queue {
+                Some(step) => Some((ResourceKind::Queue, step.queue.to_string())),
+                None => step.transfer.as_ref()?.to.hop(),
+            })
+            .collect()
+    }
+
+    fn voices(&self) -> impl Iterator<Item = &str> {
+        let said = self.steps.values().flat_map(StepDoc::said);
+        said.flat_map(|(_, say)| say::voices(say))
+    }
+}
+
+impl Document for FlowDoc {
+    const KIND: ResourceKind = ResourceKind::Flow;
+    const NAMED_BY: &'static str = "name";
+
+    fn name(&self) -> String {
+        self.name.to_string()
+    }
+
+    fn problems(&self) -> Vec<(FieldPath, String)> {
+        let steps = FieldPath::root().key("steps");
+        let mut problems = Vec::new();
+        for (name, step) in &self.steps {
+            let at = steps.key(name.as_str());
+            problems
+                .extend(step.problems().into_iter().map(|(field, said)| (at.under(&field), said)));
+        }
+        let edges = self.steps.iter().map(|(name, step)| (name.as_str(), step.edges())).collect();
+        problems.extend(flow_paths::problems(self.start.as_str(), &edges));
+        if self.application.is_none() && self.voices().next().is_some() {
+            let at = FieldPath::root().key("application");
+            problems.push((at, "it is missing: a step plays a voice file".to_owned()));
+        }
+        problems
+    }
+
+    fn references(&self) -> Vec<Reference> {
+        let application = self.application.as_ref().map(|sid| sid.to_string());
+        let library = application.clone().unwrap_or_default();
+        let voices = self.voices().map(|voice| (ResourceKind::Media, format!("{library}/{voice}")));
+        voices
+            .chain(application.map(|sid| (ResourceKind::Application, sid)))
+            .chain(self.steps.values().flat_map(StepDoc::references))
+            .collect()
+    }
+}

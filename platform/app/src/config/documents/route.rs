@@ -1,0 +1,41 @@
+use super::described::document;
+use super::document::{Reference, twice, wrong};
+use super::{Document, Name, ResourceKind};
+use crate::config::yaml::{FieldPath, Parsed};
+use yunling_domain::numbers::Prefix;
+
+document! {
+    /// Which trunks carry calls to the numbers that begin with a prefix; the platform's own.
+    pub struct RouteDoc {
+        /// The beginning of the numbers: `+86139`, `0086139` and `139` are the same; its name among the
+        /// routes.
+        pub prefix: Parsed<Prefix>,
+        /// The trunks, in the order in which they are tried; of them a call takes those that carry its
+        /// caller ID.
+        pub trunks: Vec<Parsed<Name>>,
+    }
+}
+
+impl Document for RouteDoc {
+    const KIND: ResourceKind = ResourceKind::Route;
+    const NAMED_BY: &'static str = "prefix";
+
+    fn name(&self) -> String {
+        self.prefix.to_string()
+    }
+
+    fn problems(&self) -> Vec<(FieldPath, String)> {
+        if self.trunks.is_empty() {
+            return vec![wrong("trunks", "expected at least one trunk")];
+        }
+        let twice = twice(&self.trunks);
+        twice
+            .map(|name| wrong("trunks", format!("{name} stands in the list twice")))
+            .into_iter()
+            .collect()
+    }
+
+    fn references(&self) -> Vec<Reference> {
+        self.trunks.iter().map(|trunk| (ResourceKind::Trunk, trunk.to_string())).collect()
+    }
+}

@@ -1,0 +1,149 @@
+use crate::config::documents::Email;
+use crate::config::yaml::{Parsed, Text};
+use crate::secrets::Plain;
+use serde::Deserialize;
+use std::path::{Path, PathBuf};
+use std::str::FromStr;
+
+/// `mail:` — who sends invitations and links to set another password.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Mail {
+    /// The mail server with our login: `smtps://user:password@smtp.example.com:465`.
+    pub server: Option<Plain>,
+    /// A file that holds the same.
+    pub server_file: Option<PathBuf>,
+    /// The environment variable that holds the same.
+    pub server_env: Option<String>,
+    /// From whom mail comes.
+    pub from: Parsed<Sender>,
+}
+
+/// `Yunling <voice@example.com>`, or the address alone.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Sender {
+    /// For people.
+    pub name: Option<Text<64>>,
+    /// The address.
+    pub email: Email,
+}
+
+impl FromStr for Sender {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let whole = text.trim();
+        let (name, email) = match whole.strip_suffix('>').and_then(|rest| rest.split_once('<')) {
+            Some((name, email)) => (name.trim(), email),
+            None => ("", whole),
+        };
+        let expected =
+            |_| format!("expected a sender such as Yunling <voice@example.com>, found {text:?}");
+        let email = email.parse::<Email>().map_err(expected)?;
+        if name.is_empty() {
+            return Ok(Self { name: None, email });
+        }
+        Ok(Self { name: Some(name.parse::<Text<64>>().map_err(expected)?), email })
+    }
+}
+
+impl Mail {
+    /// The mail server with our login.
+    ///
+    /// # Errors
+    /// What the operator has to mend: the file or the variable that is not there or holds something else.
+    pub fn server(&self, env: &dyn Fn(&str) -> Option<String>) -> Result<url::Url, String> {
+        if let Some(file) = &self.server_file {
+            let text = std::fs::read_to_string(file).map_err(|error| {
+                format!("mail.server_file: {} cannot be read: {error}", file.display())
+            })?;
+            return address(&text).map_err(|problem| format!("mail.server_file: {problem}"));
+        }
+        if let Some(name) = &self.server_env {
+            let text = env(name).ok_or_else(|| {
+                format!("mail.server_env: the environment has no variable {name:?}")
+            })?;
+            return address(&text).map_err(|problem| format!("mail.server_env: {problem}"));
+        }
+        let text = self.server.as_ref().map_or("", Plain::expose);
+        address(text).map_err(|problem| format!("mail.server: {problem}"))
+    }
+
+    /// Where its files are, for a settings file in that folder.
+    pub(super) fn place(&mut self, folder: &Path) {
+        if let Some(file) = self.server_file.as_mut().filter(|file| file.is_relative()) {
+            *file = folder.join(&file);
+        }
+    }
+
+    /// The first key whose value cannot work, and what was expected of it.
+    pub(super) fn impossible(&self) -> Option<(&'static str, String)> {
+        let ways = [self.server.is_some(), self.server_file.is_some(), self.server_env.is_some()];
+        if ways.into_iter().filter(|given| *given).count() != 1 {
+            let expected = "expected one of server, server_file and server_env";
+            return Some(("server", expected.to_owned()));
+        }
+        let problem = address(self.server.as_ref()?.expose()).err()?;
+        Some(("server", problem))
+    }
+}
+
+/// What was found is not told: it may hold a password.
+fn address(text: &str) -> Result<url::Url, String> {
+    let url = url::Url::parse(text.trim()).ok().filter(|url| {
+        matches!(url.scheme(), "smtps" | "smtp")
+            && url.host_str().is_some_and(|host| !host.is_empty())
+    });
+    url.ok_or_else(|| {
+        "expected smtps://USER:PASSWORD@HOST:PORT or smtp://…, with %23 for a # in the password, %2F for a /"
+            .to_owned()
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
+    use super::*;
+    use crate::config::settings::Settings;
+
+    const MINIMAL: &str = "node: \"10000\"\ndata_dir: ./data\ndatabase: { url: \"sqlite://x.db\" }\n\
+        http: { listen: \"127.0.0.1:8080\" }\nsip: { listen: [\"udp:127.0.0.1:5060\"] }\n\
+        rtp: { address: 127.0.0.1, ports: 20000-20999 }\n";
+
+    fn read(mail: &str) -> Result<Mail, String> {
+        let text = format!("{MINIMAL}mail: {{ {mail} }}\n");
+        Settings::from_text("yunling.yaml", &text, Path::new("/etc/yunling"))
+            .map(|settings| settings.mail.unwrap())
+            .map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn a_server_is_whole_or_refused_without_its_password() {
+        let from = "from: \"Yunling <Voice@example.com>\"";
+        let mail =
+            read(&format!("server: \"smtps://us:hush@smtp.example.com:465\", {from}")).unwrap();
+        let server = mail.server(&|_| None).unwrap();
+        assert_eq!(
+            (server.host_str(), server.password()),
+            (Some("smtp.example.com"), Some("hush"))
+        );
+        let name = mail.from.name.as_ref().map(Text::as_str);
+        assert_eq!((name, mail.from.email.as_str()), (Some("Yunling"), "voice@example.com"));
+        assert!(!format!("{mail:?}").contains("hush"), "secrets are never shown");
+
+        let mail = read(&format!("server_env: YL_MAIL, {from}")).unwrap();
+        assert!(mail.server(&|_| None).unwrap_err().contains("\"YL_MAIL\""));
+        let found = mail.server(&|_| Some("smtp://localhost:25\n".to_owned()));
+        assert_eq!(found.unwrap().port(), Some(25));
+        for (text, said) in [
+            (from.to_owned(), "mail.server: expected one of server"),
+            (format!("server: \"smtp://x\", server_env: X, {from}"), "expected one of server"),
+            (format!("server: \"https://us:hush@x\", {from}"), "mail.server: expected smtps://"),
+            (format!("server: \"smtps://us:hu/sh@x\", {from}"), "mail.server: expected smtps://"),
+            ("server: \"smtp://x\", from: Yunling".to_owned(), "mail.from: expected a sender"),
+        ] {
+            let error = read(&text).unwrap_err();
+            assert!(error.contains(said) && !error.contains("hush"), "{text} gave {error}");
+        }
+    }
+}

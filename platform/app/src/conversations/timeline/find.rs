@@ -1,0 +1,50 @@
+//! Which conversation an identifier means.
+
+use crate::auth::{Granted, ReadCalls};
+use crate::{App, Refusal};
+use yunling_domain::error_code::{MANY_CONVERSATIONS, NOT_FOUND};
+use yunling_domain::{CallId, ConversationId, RequestId};
+use yunling_store::calls::{self, CallFilter};
+use yunling_store::{PageRequest, RequestKind, attempts, requests};
+
+/// The conversation that is meant by its own identifier, a call's of it or its request's. Whether there
+/// is one of the first kind is not looked at.
+///
+/// # Errors
+/// `MANY_CONVERSATIONS`: a batch or a campaign; `NOT_FOUND`: a request without a call.
+pub(super) async fn find(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+    id: &str,
+) -> Result<ConversationId, Refusal> {
+    let (reader, account) = (app.store().reader(), caller.account());
+    let call = CallId::new(id);
+    if let Some(record) = calls::get(reader, account, &call).await? {
+        return Ok(record.conversation_id);
+    }
+    if let Some(attempt) = attempts::of_call(reader, account, &call).await? {
+        return Ok(attempt.queued.conversation_id);
+    }
+    let request = RequestId::new(id);
+    let Some(found) = requests::get(reader, account, &request).await? else {
+        return Ok(ConversationId::new(id));
+    };
+    if matches!(found.accepted.kind, RequestKind::Batch | RequestKind::Campaign) {
+        return Err(Refusal::new(MANY_CONVERSATIONS));
+    }
+    let attempts = attempts::of_request(reader, account, &request).await?;
+    if let Some(first) = attempts.into_iter().next() {
+        return Ok(first.queued.conversation_id);
+    }
+    // Attempts are deleted long before records are.
+    let filter = CallFilter { request_id: Some(request), ..CallFilter::default() };
+    let one = PageRequest { limit: 1, after: None };
+    let records = calls::list(reader, account, &filter, &one).await?;
+    let first = records.rows.into_iter().next();
+    first.map(|record| record.conversation_id).ok_or_else(|| unknown(id))
+}
+
+pub(super) fn unknown(id: &str) -> Refusal {
+    let detail = format!("the account has no conversation, call or request {id}");
+    Refusal::new(NOT_FOUND).with_detail(detail)
+}

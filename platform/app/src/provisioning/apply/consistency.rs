@@ -1,0 +1,95 @@
+//! Rules across documents: application sids and inbound numbers are unique on the platform, and
+//! routing has no loop. A document that breaks one cannot be created or changed, but still loads.
+
+use super::compute::Id;
+use super::plan::{Action, Problem, Step, Write};
+use super::references::{self, Configuration};
+use crate::config::documents::{ResourceKind, immediate_hops};
+use crate::config::stored::StoredDoc;
+use std::collections::{HashMap, VecDeque};
+
+/// The rules that the created and changed documents break.
+pub(super) fn of_changes(stored: &[StoredDoc], steps: &[Step]) -> Vec<Problem> {
+    let rules = Rules::of(&references::after(stored, steps));
+    let changed =
+        steps.iter().filter(|step| matches!(step.action, Action::Create | Action::Change));
+    changed
+        .filter_map(|step| {
+            let Some(Write::Put(put)) = &step.write else { return None };
+            let (field, problem) = rules.check((step.kind, &step.account, &step.key))?;
+            Some(Problem { at: put.origin.to_string(), field: Some(field.to_owned()), problem })
+        })
+        .collect()
+}
+
+/// Logs the rules that stored documents break.
+pub(crate) fn warn_of_inconsistencies(stored: &[StoredDoc]) {
+    let rules = Rules::of(&references::after(stored, &[]));
+    for StoredDoc { kind, account, key, .. } in stored {
+        if let Some((_, problem)) = rules.check((*kind, account, key)) {
+            tracing::warn!(%kind, account, key, problem, "a stored resource needs correcting");
+        }
+    }
+}
+
+#[derive(Default)]
+struct Rules<'a> {
+    /// How many accounts have a resource of this kind and key.
+    owners: HashMap<(ResourceKind, &'a str), usize>,
+    hops: HashMap<Id<'a>, Vec<Id<'a>>>,
+}
+
+impl<'a> Rules<'a> {
+    fn of(configuration: &Configuration<'a>) -> Self {
+        let mut rules = Self::default();
+        let ids: Vec<Id<'a>> = configuration.keys().copied().collect();
+        for (&(kind, account, key), fields) in configuration {
+            *rules.owners.entry((kind, key)).or_default() += 1;
+            for (to_kind, to_key) in immediate_hops(kind, fields) {
+                if let Ok(index) = ids.binary_search(&(to_kind, account, to_key.as_str())) {
+                    rules.hops.entry((kind, account, key)).or_default().push(ids[index]);
+                }
+            }
+        }
+        rules
+    }
+
+    /// The invalid field and the cause. Never names the other account.
+    fn check(&self, id: Id<'a>) -> Option<(&'static str, String)> {
+        let (kind, _, key) = id;
+        let is_shared = self.owners.get(&(kind, key)).is_some_and(|owners| *owners > 1);
+        let taken = |field| Some((field, format!("{field} {key:?} is used by another account")));
+        let field = match kind {
+            ResourceKind::Application if is_shared => return taken("sid"),
+            ResourceKind::InboundNumber if is_shared => return taken("number"),
+            ResourceKind::InboundNumber => "to",
+            ResourceKind::Queue => "when_nobody",
+            ResourceKind::Flow => "steps",
+            _ => return None,
+        };
+        let path = self.shortest_loop(id)?;
+        let names: Vec<String> =
+            path.iter().map(|(kind, _, key)| format!("{kind} {key}")).collect();
+        Some((field, format!("routing loop with no wait or input: {}", names.join(" → "))))
+    }
+
+    /// A path from `start` back to it, with `start` at both ends.
+    fn shortest_loop(&self, start: Id<'a>) -> Option<Vec<Id<'a>>> {
+        let (mut came_from, mut queue) = (HashMap::new(), VecDeque::from([start]));
+        while let Some(from) = queue.pop_front() {
+            for &to in self.hops.get(&from).into_iter().flatten() {
+                if to == start {
+                    let back = std::iter::successors(Some(from), |id| came_from.get(id).copied());
+                    let mut path: Vec<Id<'a>> = std::iter::once(start).chain(back).collect();
+                    path.reverse();
+                    return Some(path);
+                }
+                came_from.entry(to).or_insert_with(|| {
+                    queue.push_back(to);
+                    from
+                });
+            }
+        }
+        None
+    }
+}

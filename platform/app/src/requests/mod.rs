@@ -1,0 +1,12 @@
+//! What API requests share: field parsing, idempotency, capacity and the request log.
+
+pub(crate) mod capacity;
+pub mod click_spec;
+pub mod condition;
+pub mod fields;
+pub mod idempotency;
+pub(crate) mod list_text;
+pub mod log;
+pub(crate) mod store_call;
+
+pub(crate) use store_call::store_call;
