@@ -1,5 +1,6 @@
 //! `cargo xtask deps`: the rules of who may import whom, checked against what is there.
 
+mod features;
 mod graph;
 mod rooms;
 mod sources;
@@ -16,6 +17,7 @@ pub(crate) fn run(workspace: &Workspace) -> Result<()> {
     let mut breaches = rooms::breaches(&graph);
     let files = sources::read(workspace.root())?;
     breaches.extend(sources::breaches(&files));
+    breaches.extend(files.iter().flat_map(features::breaches));
     if breaches.is_empty() {
         println!("{} crates and {} source files keep the rules", rooms::count(), files.len());
         return Ok(());

@@ -30,8 +30,8 @@ const SKIPPED: &[&str] = &["target", "node_modules"];
 
 /// A source file: its path from the root, with `/`, and its text.
 pub(crate) struct Source {
-    path: String,
-    text: String,
+    pub(super) path: String,
+    pub(super) text: String,
 }
 
 /// All Rust files of the clone.
