@@ -29,7 +29,7 @@ use yunling_switch::{
 use yunling_switch_contract::Transport;
 use yunling_workers::Workers;
 
-use crate::calls::{Calls, Routes};
+use crate::calls::{Calls, EventRouter};
 use crate::clock::{SystemClock, SystemRandom};
 use crate::http;
 use crate::object_store::S3;
@@ -58,7 +58,7 @@ pub(crate) struct Node {
     pub(crate) metrics: PrometheusHandle,
     pub(crate) switch: Option<Switch>,
     /// Where the engine's events go, until [`Node::begin`].
-    routes: Option<Arc<Routes>>,
+    routes: Option<Arc<EventRouter>>,
     pokes: Pokes,
     calls: Option<Calls>,
     workers: Option<Workers>,
@@ -171,7 +171,7 @@ impl Node {
     }
 
     async fn start_switch(&mut self, sip_key: [u8; 32]) -> anyhow::Result<()> {
-        let routes = Arc::new(Routes::default());
+        let routes = Arc::new(EventRouter::default());
         routes.gather(Arc::clone(self.app.sip_traces()));
         let config = switch_config(self.app.settings(), sip_key)?;
         self.switch = Some(Switch::start(config, Arc::clone(&routes) as _).await?);

@@ -14,7 +14,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tokio::sync::OnceCell;
 use url::form_urlencoded::{Serializer, byte_serialize};
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_app::accounts::sign_in::oidc::Metadata;
 use yunling_app::config::settings::OidcProvider;
 use yunling_domain::error_code::{PROVIDER_REFUSED, PROVIDER_UNREACHABLE};
@@ -39,7 +39,7 @@ pub(crate) struct OidcClients {
 /// What a provider said of itself, or will have said: one request asks, the others wait for it.
 struct Lately {
     since: Instant,
-    metadata: OnceCell<Result<Metadata, Refusal>>,
+    metadata: OnceCell<Result<Metadata, AppError>>,
 }
 
 impl Lately {
@@ -69,7 +69,7 @@ impl OidcClients {
     ///
     /// # Errors
     /// `PROVIDER_UNREACHABLE`: this machine has no certificates to believe in.
-    pub(crate) fn of<'a>(&self, provider: &'a OidcProvider) -> Result<OidcClient<'a>, Refusal> {
+    pub(crate) fn of<'a>(&self, provider: &'a OidcProvider) -> Result<OidcClient<'a>, AppError> {
         let client = self.client().map_err(|error| unreachable(provider, &error))?;
         Ok(OidcClient { provider, client, lately: self.lately(provider.name.as_str()) })
     }
@@ -104,7 +104,7 @@ impl OidcClient<'_> {
     ///
     /// # Errors
     /// `PROVIDER_UNREACHABLE`.
-    pub(crate) async fn metadata(&self) -> Result<Metadata, Refusal> {
+    pub(crate) async fn metadata(&self) -> Result<Metadata, AppError> {
         let ask = || {
             let url = format!("{}/.well-known/openid-configuration", self.provider.issuer());
             self.answer::<Metadata>(self.client.get(url))
@@ -116,7 +116,7 @@ impl OidcClient<'_> {
     ///
     /// # Errors
     /// `PROVIDER_UNREACHABLE`.
-    pub(crate) async fn keys(&self, metadata: &Metadata) -> Result<Value, Refusal> {
+    pub(crate) async fn keys(&self, metadata: &Metadata) -> Result<Value, AppError> {
         self.answer(self.client.get(&metadata.jwks_uri)).await
     }
 
@@ -130,7 +130,7 @@ impl OidcClient<'_> {
         code: &str,
         verifier: &str,
         callback_url: &str,
-    ) -> Result<String, Refusal> {
+    ) -> Result<String, AppError> {
         let request = self.exchange(metadata, code, verifier, callback_url)?;
         Ok(self.answer::<Tokens>(request).await?.id_token)
     }
@@ -142,11 +142,11 @@ impl OidcClient<'_> {
         code: &str,
         verifier: &str,
         callback_url: &str,
-    ) -> Result<RequestBuilder, Refusal> {
+    ) -> Result<RequestBuilder, AppError> {
         let id = &self.provider.client_id;
         let secret = self.provider.secret(&|name| std::env::var(name).ok()).map_err(|problem| {
             tracing::error!(provider = %self.provider.name, %problem, "nobody can sign in by it");
-            Refusal::new(PROVIDER_REFUSED).with_detail("its client_secret cannot be read here")
+            AppError::new(PROVIDER_REFUSED).with_detail("its client_secret cannot be read here")
         })?;
         let mut form = Serializer::new(String::new());
         form.append_pair("grant_type", "authorization_code")
@@ -171,7 +171,7 @@ impl OidcClient<'_> {
         Ok(request.header(CONTENT_TYPE, kind).body(form.finish()))
     }
 
-    async fn answer<T: DeserializeOwned>(&self, request: RequestBuilder) -> Result<T, Refusal> {
+    async fn answer<T: DeserializeOwned>(&self, request: RequestBuilder) -> Result<T, AppError> {
         let failed = |error: &dyn std::fmt::Display| unreachable(self.provider, error);
         let request = request.header(ACCEPT, "application/json");
         let response = request.send().await.map_err(|error| failed(&error))?;
@@ -187,7 +187,7 @@ impl OidcClient<'_> {
     }
 }
 
-fn unreachable(provider: &OidcProvider, error: &dyn std::fmt::Display) -> Refusal {
+fn unreachable(provider: &OidcProvider, error: &dyn std::fmt::Display) -> AppError {
     tracing::warn!(provider = %provider.name, %error, "a sign-in provider did not answer as it should");
-    Refusal::new(PROVIDER_UNREACHABLE)
+    AppError::new(PROVIDER_UNREACHABLE)
 }

@@ -1,19 +1,19 @@
-use crate::Refusal;
-use crate::accounts::sign_in::SignInDesk;
+use crate::AppError;
+use crate::accounts::sign_in::SignInContext;
 use crate::batches::submit::BatchRoom;
-use crate::cdrs::exports::ExportDesk;
+use crate::cdrs::exports::ExportContext;
 use crate::config::directory;
 use crate::config::directory::{Directory, MediaCache};
 use crate::config::settings::Settings;
 use crate::conversations::event_streams::EventStreams;
 use crate::conversations::live::LiveStories;
 use crate::conversations::sip_trace::SipTraces;
-use crate::jobs::JobDesk;
-use crate::mail::MailDesk;
+use crate::jobs::RunningJobs;
+use crate::mail::MailOutbox;
 use crate::media::import::ImportRoom;
-use crate::ports::{Clock, Events, Ids, Mailer, Objects, Poke, Random, Talks};
-use crate::recordings::RecordingDesk;
-use crate::requests::capacity::QueueRoom;
+use crate::ports::{Clock, Conversations, Events, Ids, Mailer, Objects, Poke, Random};
+use crate::recordings::RecordingContext;
+use crate::requests::capacity::QueueCapacity;
 use crate::requests::log::RequestLog;
 use crate::secrets;
 use crate::secrets::Keyring;
@@ -88,20 +88,20 @@ struct Inner {
     media: MediaCache,
     import_room: ImportRoom,
     batch_room: BatchRoom,
-    queue_room: QueueRoom,
+    queue_capacity: QueueCapacity,
     trunks: Trunks,
     /// The version of the directory in force, for those who follow it.
     moved: watch::Sender<i64>,
     sip_traces: Arc<SipTraces>,
-    talks: OnceLock<Arc<dyn Talks>>,
-    recordings: RecordingDesk,
-    exports: ExportDesk,
-    jobs: JobDesk,
+    conversations: OnceLock<Arc<dyn Conversations>>,
+    recordings: RecordingContext,
+    exports: ExportContext,
+    jobs: RunningJobs,
     event_streams: EventStreams,
     live_stories: LiveStories,
     request_log: RequestLog,
-    sign_in_desk: SignInDesk,
-    mail: MailDesk,
+    sign_in_context: SignInContext,
+    mail: MailOutbox,
     draining: AtomicBool,
 }
 
@@ -129,19 +129,19 @@ impl App {
             media,
             import_room: ImportRoom::default(),
             batch_room: BatchRoom::default(),
-            queue_room: QueueRoom::default(),
+            queue_capacity: QueueCapacity::default(),
             trunks: Trunks::default(),
             moved: watch::Sender::new(-1),
             sip_traces,
-            talks: OnceLock::new(),
-            recordings: RecordingDesk::default(),
-            exports: ExportDesk::default(),
-            jobs: JobDesk::default(),
+            conversations: OnceLock::new(),
+            recordings: RecordingContext::default(),
+            exports: ExportContext::default(),
+            jobs: RunningJobs::default(),
             event_streams: EventStreams::default(),
             live_stories: LiveStories::default(),
             request_log: RequestLog::default(),
-            sign_in_desk: SignInDesk::default(),
-            mail: MailDesk::default(),
+            sign_in_context: SignInContext::default(),
+            mail: MailOutbox::default(),
             draining: AtomicBool::new(false),
         }));
         app.reload().await?;
@@ -155,16 +155,16 @@ impl App {
     ///
     /// # Errors
     /// `SHUTTING_DOWN`, with the time after which the node is likely to be back.
-    pub(crate) fn takes_requests(&self) -> Result<(), Refusal> {
+    pub(crate) fn takes_requests(&self) -> Result<(), AppError> {
         if self.is_draining() {
-            return Err(Refusal::new(SHUTTING_DOWN).retry_after(DRAIN_RETRY_S));
+            return Err(AppError::new(SHUTTING_DOWN).retry_after(DRAIN_RETRY_S));
         }
         Ok(())
     }
 
     /// Room in accounts' queues.
-    pub(crate) fn queue_room(&self) -> &QueueRoom {
-        &self.0.queue_room
+    pub(crate) fn queue_capacity(&self) -> &QueueCapacity {
+        &self.0.queue_capacity
     }
 
     /// The database.
@@ -319,14 +319,14 @@ impl App {
     }
 
     /// Says who carries click-to-call conversations; the first word counts.
-    pub fn carry_talks(&self, talks: Arc<dyn Talks>) {
+    pub fn set_conversations(&self, conversations: Arc<dyn Conversations>) {
         // A process has one calls role.
-        let _ = self.0.talks.set(talks);
+        let _ = self.0.conversations.set(conversations);
     }
 
     /// Who carries click-to-call conversations; none in a process that makes no calls.
-    pub fn talks(&self) -> Option<&dyn Talks> {
-        self.0.talks.get().map(|talks| &**talks)
+    pub fn conversations(&self) -> Option<&dyn Conversations> {
+        self.0.conversations.get().map(|conversations| &**conversations)
     }
 
     /// Says where complete recordings go; without a word they stay on the disk.
@@ -339,15 +339,15 @@ impl App {
         self.0.recordings.objects.get()
     }
 
-    pub(crate) fn recording_desk(&self) -> &RecordingDesk {
+    pub(crate) fn recording_context(&self) -> &RecordingContext {
         &self.0.recordings
     }
 
-    pub(crate) fn export_desk(&self) -> &ExportDesk {
+    pub(crate) fn export_context(&self) -> &ExportContext {
         &self.0.exports
     }
 
-    pub(crate) fn job_desk(&self) -> &JobDesk {
+    pub(crate) fn running_jobs(&self) -> &RunningJobs {
         &self.0.jobs
     }
 
@@ -367,8 +367,8 @@ impl App {
     }
 
     /// What this node remembers of signed-in users.
-    pub(crate) fn sign_in_desk(&self) -> &SignInDesk {
-        &self.0.sign_in_desk
+    pub(crate) fn sign_in_context(&self) -> &SignInContext {
+        &self.0.sign_in_context
     }
 
     /// Says who hands mail to a server; without a word nothing is sent.
@@ -381,7 +381,7 @@ impl App {
         self.0.mail.is_open()
     }
 
-    pub(crate) fn mail_desk(&self) -> &MailDesk {
+    pub(crate) fn mail_outbox(&self) -> &MailOutbox {
         &self.0.mail
     }
 

@@ -12,7 +12,7 @@ const OVERLOADED_RETRY_S: u32 = 2;
 
 /// Why a use case did not do what it was asked. Its facts lie in a box, so that results stay small.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Refusal(Box<Reason>);
+pub struct AppError(Box<Reason>);
 
 /// A row of the table, and what was wrong this time.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -28,7 +28,7 @@ pub struct Reason {
     pub retry_after_s: Option<u32>,
 }
 
-impl Deref for Refusal {
+impl Deref for AppError {
     type Target = Reason;
 
     fn deref(&self) -> &Reason {
@@ -36,7 +36,7 @@ impl Deref for Refusal {
     }
 }
 
-impl Refusal {
+impl AppError {
     /// A refusal with the row's own words.
     pub fn new(code: ErrorCode) -> Self {
         let detail = code.en.to_owned();
@@ -64,7 +64,7 @@ impl Refusal {
     }
 }
 
-impl fmt::Display for Refusal {
+impl fmt::Display for AppError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.field {
             Some(field) => {
@@ -75,9 +75,9 @@ impl fmt::Display for Refusal {
     }
 }
 
-impl std::error::Error for Refusal {}
+impl std::error::Error for AppError {}
 
-impl From<StoreError> for Refusal {
+impl From<StoreError> for AppError {
     fn from(error: StoreError) -> Self {
         let refusal = match &error {
             StoreError::NotFound(_) => Self::new(NOT_FOUND),

@@ -2,7 +2,7 @@
 //! its own. The platform's API, its dispatcher and the workers all come in here.
 //!
 //! A use case is a function that takes the [`App`] and whoever asks; the scope that it needs stands
-//! in its signature as [`Granted`]. What is refused comes back as a [`Refusal`] with a code of the
+//! in its signature as [`Granted`]. What is refused comes back as a [`AppError`] with a code of the
 //! one table.
 
 pub mod accounts;
@@ -39,5 +39,5 @@ mod fuzzing;
 pub use app::{App, AssembleError, Parts};
 pub use auth::{Granted, Operator, Principal};
 pub use config::directory::Directory;
-pub use error::{Reason, Refusal};
+pub use error::{AppError, Reason};
 pub use ports::{Clock, Events, Ids, Poke, Random};

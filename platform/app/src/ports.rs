@@ -8,7 +8,7 @@ use std::path::Path;
 use std::pin::Pin;
 use tokio::io::AsyncRead;
 use tokio::sync::broadcast::Receiver;
-pub use yunling_domain::conversation::TalkPhase;
+pub use yunling_domain::conversation::ConversationPhase;
 use yunling_domain::conversation::{AddRefusal, CallStatus, LegOutcome, Party};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{
@@ -124,7 +124,7 @@ pub enum MailError {
 
 /// The click-to-call conversations of this node: whoever carries them. Absent in a process that
 /// makes no calls.
-pub trait Talks: Send + Sync + 'static {
+pub trait Conversations: Send + Sync + 'static {
     /// Takes a line for the caller of a click that is about to be stored. The conversation takes it
     /// over when it starts; where it does not start within some seconds, the line is given back.
     ///
@@ -155,10 +155,15 @@ pub trait Talks: Send + Sync + 'static {
     ) -> Pin<Box<dyn Future<Output = Result<CallId, NotAdded>> + Send + 'a>>;
 
     /// How a conversation of the account stands, while it runs here.
-    fn state(&self, account: &AccountId, conversation: &ConversationId) -> Option<TalkState>;
+    fn state(&self, account: &AccountId, conversation: &ConversationId)
+    -> Option<LiveConversation>;
 
     /// How far it is: [`Self::state`] without its story.
-    fn phase(&self, account: &AccountId, conversation: &ConversationId) -> Option<TalkPhase>;
+    fn phase(
+        &self,
+        account: &AccountId,
+        conversation: &ConversationId,
+    ) -> Option<ConversationPhase>;
 }
 
 /// Why a click cannot start now.
@@ -193,7 +198,7 @@ pub enum NotAdded {
 
 /// How a live conversation stands.
 #[derive(Debug, Clone, PartialEq)]
-pub struct TalkState {
+pub struct LiveConversation {
     /// Its identifier.
     pub conversation: ConversationId,
     /// The request that asked for it.
@@ -203,18 +208,18 @@ pub struct TalkState {
     /// When it began.
     pub started_at: Micros,
     /// How far it is.
-    pub phase: TalkPhase,
+    pub phase: ConversationPhase,
     /// Whether numbers of those who are called are shown masked.
     pub masked: bool,
     /// Who takes part or took part, by `callSeq`.
-    pub legs: Vec<TalkLeg>,
+    pub legs: Vec<LiveLeg>,
     /// What has happened so far.
     pub events: Vec<ConversationEvent>,
 }
 
 /// One party of a live conversation.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct TalkLeg {
+pub struct LiveLeg {
     /// Who.
     pub party: Party,
     /// Its call.

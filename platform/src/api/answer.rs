@@ -6,7 +6,7 @@ use poem::{Error, IntoResponse, Response};
 use poem_openapi::ApiResponse;
 use poem_openapi::registry::{MetaHeader, MetaMediaType, MetaResponse, MetaResponses, Registry};
 use poem_openapi::types::{ToJSON, Type};
-use yunling_app::Refusal;
+use yunling_app::AppError;
 
 /// Tells that the answer is an earlier request's.
 pub(in crate::api) const REPLAYED: HeaderName = HeaderName::from_static("idempotent-replayed");
@@ -14,7 +14,7 @@ pub(in crate::api) const REPLAYED: HeaderName = HeaderName::from_static("idempot
 /// How a surface's body tells a failure.
 pub(in crate::api) trait OfRefusal {
     /// The body.
-    fn of_refusal(refusal: &Refusal) -> Self;
+    fn of_refusal(refusal: &AppError) -> Self;
 }
 
 /// An answer of the published surface.
@@ -32,12 +32,12 @@ impl<T> Answer<T> {
     }
 
     /// A failure whose body is made already.
-    pub(in crate::api) fn failed(body: T, refusal: &Refusal) -> Self {
+    pub(in crate::api) fn failed(body: T, refusal: &AppError) -> Self {
         Self { retry_after_s: refusal.retry_after_s, ..Self::of(body) }
     }
 
     /// The same with the code's own HTTP status: the application has switched it on.
-    pub(in crate::api) fn semantic(mut self, refusal: &Refusal) -> Self {
+    pub(in crate::api) fn semantic(mut self, refusal: &AppError) -> Self {
         self.status = StatusCode::from_u16(refusal.code.http_status)
             .unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
         self
@@ -52,13 +52,13 @@ impl<T> Answer<T> {
 
 impl<T: OfRefusal> Answer<T> {
     /// A failure.
-    pub(in crate::api) fn refused(refusal: &Refusal) -> Self {
+    pub(in crate::api) fn refused(refusal: &AppError) -> Self {
         Self::failed(T::of_refusal(refusal), refusal)
     }
 }
 
 /// What exactly is wrong, with the field's name once.
-pub(in crate::api) fn detail(refusal: &Refusal) -> String {
+pub(in crate::api) fn detail(refusal: &AppError) -> String {
     match &refusal.field {
         Some(field) if !refusal.detail.contains(field.as_str()) => {
             format!("{field}: {}", refusal.detail)
@@ -134,7 +134,7 @@ mod tests {
 
     #[test]
     fn the_detail_names_the_field_once() {
-        let detail = |field: &str, text: &str| detail(&Refusal::field(BAD_NUMBER, field, text));
+        let detail = |field: &str, text: &str| detail(&AppError::field(BAD_NUMBER, field, text));
         assert_eq!(
             detail("contents[0].lang", "expected zh or en"),
             "contents[0].lang: expected zh or en"

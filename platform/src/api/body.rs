@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use poem::Body;
 use poem::error::ReadBodyError;
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_domain::error_code::{BAD_PARAMETER, BODY_TOO_LARGE, MALFORMED_JSON};
 
 /// The longest request of the interfaces but `apply`: fifty contents and 4 KiB of user data fit in
@@ -20,7 +20,7 @@ const SLOWEST_BYTES_PER_S: usize = 256 * 1024;
 /// # Errors
 /// `BODY_TOO_LARGE` beyond the limit, `MALFORMED_JSON` where the connection broke off in between or
 /// the rest did not come in time.
-pub(super) async fn read(body: Body, limit_bytes: usize) -> Result<Vec<u8>, Refusal> {
+pub(super) async fn read(body: Body, limit_bytes: usize) -> Result<Vec<u8>, AppError> {
     read_within(body, limit_bytes, patience(limit_bytes)).await
 }
 
@@ -29,10 +29,10 @@ pub(super) async fn read(body: Body, limit_bytes: usize) -> Result<Vec<u8>, Refu
 ///
 /// # Errors
 /// Those of [`read`], and `BAD_PARAMETER` for a NUL.
-pub(super) async fn read_json(body: Body, limit_bytes: usize) -> Result<Vec<u8>, Refusal> {
+pub(super) async fn read_json(body: Body, limit_bytes: usize) -> Result<Vec<u8>, AppError> {
     let bytes = read(body, limit_bytes).await?;
     if holds_nul(&bytes) {
-        return Err(Refusal::new(BAD_PARAMETER)
+        return Err(AppError::new(BAD_PARAMETER)
             .with_detail("a text holds \\u0000: expected texts without that character"));
     }
     Ok(bytes)
@@ -52,20 +52,20 @@ async fn read_within(
     body: Body,
     limit_bytes: usize,
     patience: Duration,
-) -> Result<Vec<u8>, Refusal> {
+) -> Result<Vec<u8>, AppError> {
     let Ok(read) = tokio::time::timeout(patience, body.into_bytes_limit(limit_bytes)).await else {
         return Err(too_slow(patience));
     };
     match read {
         Ok(bytes) => Ok(bytes.into()),
         Err(ReadBodyError::PayloadTooLarge) => Err(too_large(limit_bytes)),
-        Err(error) => Err(Refusal::new(MALFORMED_JSON)
+        Err(error) => Err(AppError::new(MALFORMED_JSON)
             .with_detail(format!("the body could not be read to its end: {error}"))),
     }
 }
 
-fn too_large(limit_bytes: usize) -> Refusal {
-    Refusal::new(BODY_TOO_LARGE).with_detail(format!("expected at most {limit_bytes} bytes"))
+fn too_large(limit_bytes: usize) -> AppError {
+    AppError::new(BODY_TOO_LARGE).with_detail(format!("expected at most {limit_bytes} bytes"))
 }
 
 fn patience(limit_bytes: usize) -> Duration {
@@ -73,8 +73,8 @@ fn patience(limit_bytes: usize) -> Duration {
     COMES_WITHIN + Duration::from_secs(more_s as u64)
 }
 
-fn too_slow(patience: Duration) -> Refusal {
-    Refusal::new(MALFORMED_JSON)
+fn too_slow(patience: Duration) -> AppError {
+    AppError::new(MALFORMED_JSON)
         .with_detail(format!("the body did not come to its end within {} s", patience.as_secs()))
 }
 

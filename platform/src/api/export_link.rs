@@ -3,7 +3,7 @@
 use poem::http::{Method, header};
 use poem::{Endpoint, EndpointExt as _, IntoResponse as _, Request, Response, Result, endpoint};
 use yunling_app::cdrs::exports;
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::{INTERNAL, METHOD_NOT_ALLOWED};
 
 use super::download::DownloadAnswer;
@@ -16,7 +16,7 @@ pub(super) fn endpoint() -> impl Endpoint<Output = Response> {
 async fn serve(request: Request) -> Result<Response> {
     let outcome = match request.data::<App>() {
         Some(app) => Box::pin(answer(app, &request)).await,
-        None => Err((Refusal::new(INTERNAL), None)),
+        None => Err((AppError::new(INTERNAL), None)),
     };
     Ok(outcome.unwrap_or_else(|(refusal, whole)| told(&refusal, whole)))
 }
@@ -24,7 +24,7 @@ async fn serve(request: Request) -> Result<Response> {
 async fn answer(app: &App, request: &Request) -> Result<Response, Refused> {
     let plain = |refusal| (refusal, None);
     if !matches!(*request.method(), Method::GET | Method::HEAD) {
-        return Err(plain(Refusal::new(METHOD_NOT_ALLOWED)));
+        return Err(plain(AppError::new(METHOD_NOT_ALLOWED)));
     }
     let name = request.uri().path().trim_start_matches("/export/").to_owned();
     let signed: Signed = request.params().unwrap_or_default();

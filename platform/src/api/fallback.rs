@@ -5,7 +5,7 @@ use poem::error::{MethodNotAllowedError, NotFoundError};
 use poem::http::{StatusCode, header};
 use poem::{Endpoint, Error, IntoResponse as _, Middleware, Request, Response, Result};
 use poem_openapi::error::{ParseParamError, ParsePathError};
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL, METHOD_NOT_ALLOWED, UNKNOWN_PATH};
 
 use super::admin::Problem;
@@ -35,7 +35,7 @@ impl<E: Endpoint> Endpoint for Answering<E> {
         let app = request.data::<App>().cloned();
         let id = request.data::<RequestId>().cloned().unwrap_or_default();
         if names_nul(&request) {
-            let refusal = Refusal::new(BAD_PARAMETER)
+            let refusal = AppError::new(BAD_PARAMETER)
                 .with_detail("the address holds %00: expected one without that character");
             return Ok(surface.failure(app.as_ref(), &id, refusal));
         }
@@ -74,7 +74,7 @@ impl Surface {
         }
     }
 
-    fn failure(self, app: Option<&App>, id: &RequestId, refusal: Refusal) -> Response {
+    fn failure(self, app: Option<&App>, id: &RequestId, refusal: AppError) -> Response {
         match (self, app) {
             (Self::ClickToCall, _) => ctc::failure(&refusal).into_response(),
             (Self::Voice, Some(app)) => voice::failure(app, &refusal).into_response(),
@@ -90,23 +90,23 @@ fn names_nul(request: &Request) -> bool {
 }
 
 /// What the failure is in our table's words.
-fn refusal(error: &Error) -> Refusal {
+fn refusal(error: &Error) -> AppError {
     if let Some(Problem(refusal)) = error.downcast_ref() {
         refusal.clone()
     } else if error.is::<NotFoundError>() || error.is::<poem::error::ParsePathError>() {
-        Refusal::new(UNKNOWN_PATH)
+        AppError::new(UNKNOWN_PATH)
     } else if error.is::<MethodNotAllowedError>() {
-        Refusal::new(METHOD_NOT_ALLOWED)
+        AppError::new(METHOD_NOT_ALLOWED)
     } else if let Some(ParseParamError { name, reason }) = error.downcast_ref() {
-        Refusal::field(BAD_PARAMETER, *name, reason.clone())
+        AppError::field(BAD_PARAMETER, *name, reason.clone())
     } else if let Some(ParsePathError { name, reason }) = error.downcast_ref() {
-        Refusal::field(BAD_PARAMETER, *name, reason.clone())
+        AppError::field(BAD_PARAMETER, *name, reason.clone())
     } else if error.status() == StatusCode::NOT_FOUND {
-        Refusal::new(UNKNOWN_PATH)
+        AppError::new(UNKNOWN_PATH)
     } else if error.status().is_client_error() {
-        Refusal::new(BAD_PARAMETER).with_detail(error.to_string())
+        AppError::new(BAD_PARAMETER).with_detail(error.to_string())
     } else {
         tracing::error!(%error, "a request failed inside");
-        Refusal::new(INTERNAL)
+        AppError::new(INTERNAL)
     }
 }

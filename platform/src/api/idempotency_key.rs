@@ -3,7 +3,7 @@
 use poem::{Request, RequestBody, Result};
 use poem_openapi::registry::{MetaParamIn, MetaSchema, MetaSchemaRef};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_app::requests::idempotency::Idempotency;
 use yunling_domain::error_code::BAD_IDEMPOTENCY_KEY;
 
@@ -15,12 +15,12 @@ impl IdempotencyKey {
     ///
     /// # Errors
     /// `BAD_IDEMPOTENCY_KEY`: empty, longer than 255 characters, or not UTF-8.
-    pub(in crate::api) fn of(&self, body: &[u8]) -> Result<Option<Idempotency>, Refusal> {
+    pub(in crate::api) fn of(&self, body: &[u8]) -> Result<Option<Idempotency>, AppError> {
         let Some(bytes) = &self.0 else {
             return Ok(None);
         };
         let key = std::str::from_utf8(bytes).map_err(|_| {
-            Refusal::field(BAD_IDEMPOTENCY_KEY, "Idempotency-Key", "expected UTF-8")
+            AppError::field(BAD_IDEMPOTENCY_KEY, "Idempotency-Key", "expected UTF-8")
         })?;
         Idempotency::new(key.trim(), body).map(Some)
     }

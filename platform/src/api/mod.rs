@@ -35,7 +35,7 @@ use std::sync::Arc;
 use poem::http::Uri;
 use poem::{Endpoint, EndpointExt as _, IntoEndpoint as _, IntoResponse as _, Response, Route};
 use poem_openapi::{OpenApi, OpenApiService};
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::INTERNAL;
 
 pub(crate) use self::operator::OperatorToken;
@@ -76,7 +76,7 @@ pub(crate) fn mount(
 /// The answer to a request whose handling panicked, in the form of the surface that it was for: which
 /// exchange it was, and nothing else.
 pub(crate) fn internal_failure(app: &App, uri: &Uri, id: &RequestId) -> Response {
-    let refusal = Refusal::new(INTERNAL);
+    let refusal = AppError::new(INTERNAL);
     if soft_version::is_click_to_call(uri) {
         ctc::failure(&refusal).into_response()
     } else if soft_version::is_published(uri) {

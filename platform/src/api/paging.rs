@@ -1,6 +1,6 @@
 //! Which page of a list is asked for: one rule on both surfaces.
 
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_domain::error_code::BAD_PARAMETER;
 use yunling_store::{Cursor, MAX_PAGE, PageRequest};
 
@@ -14,9 +14,9 @@ const DEFAULT_LIMIT: u32 = 50;
 pub(super) fn page(
     limit: Option<Option<u32>>,
     cursor: Option<&str>,
-) -> Result<PageRequest, Refusal> {
+) -> Result<PageRequest, AppError> {
     let limit = limit.unwrap_or(Some(DEFAULT_LIMIT)).filter(|limit| (1..=MAX_PAGE).contains(limit));
-    let expected = || Refusal::field(BAD_PARAMETER, "limit", format!("expected 1 to {MAX_PAGE}"));
+    let expected = || AppError::field(BAD_PARAMETER, "limit", format!("expected 1 to {MAX_PAGE}"));
     let limit = limit.ok_or_else(expected)?;
     Ok(PageRequest { after: cursor.map(Cursor::decode).transpose()?, limit })
 }

@@ -2,7 +2,7 @@
 
 use poem::http::{Method, header};
 use poem::{Endpoint, EndpointExt as _, IntoResponse as _, Request, Response, Result, endpoint};
-use yunling_app::{App, Refusal, recordings};
+use yunling_app::{App, AppError, recordings};
 use yunling_domain::error_code::{INTERNAL, METHOD_NOT_ALLOWED};
 
 use super::signed_file::{Refused, Signed, told};
@@ -15,7 +15,7 @@ pub(super) fn endpoint() -> impl Endpoint<Output = Response> {
 async fn serve(request: Request) -> Result<Response> {
     let outcome = match request.data::<App>() {
         Some(app) => Box::pin(answer(app, &request)).await,
-        None => Err((Refusal::new(INTERNAL), None)),
+        None => Err((AppError::new(INTERNAL), None)),
     };
     Ok(outcome.unwrap_or_else(|(refusal, whole)| told(&refusal, whole)))
 }
@@ -23,7 +23,7 @@ async fn serve(request: Request) -> Result<Response> {
 async fn answer(app: &App, request: &Request) -> Result<Response, Refused> {
     let plain = |refusal| (refusal, None);
     if !matches!(*request.method(), Method::GET | Method::HEAD) {
-        return Err(plain(Refusal::new(METHOD_NOT_ALLOWED)));
+        return Err(plain(AppError::new(METHOD_NOT_ALLOWED)));
     }
     let path = request.uri().path().trim_start_matches("/record/").to_owned();
     let signed: Signed = request.params().unwrap_or_default();

@@ -5,7 +5,7 @@ use poem::Response;
 use poem::http::header::CONTENT_RANGE;
 use poem::http::{HeaderValue, StatusCode};
 use serde::Deserialize;
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_domain::error_code::RANGE_NOT_SATISFIABLE;
 
 /// What stands behind a link's path.
@@ -16,10 +16,10 @@ pub(super) struct Signed {
 }
 
 /// A refusal, and the file's length where a range of it cannot be given.
-pub(super) type Refused = (Refusal, Option<u64>);
+pub(super) type Refused = (AppError, Option<u64>);
 
 /// In both languages, with what is wrong this time, and the code for whoever asks us.
-pub(super) fn told(refusal: &Refusal, whole: Option<u64>) -> Response {
+pub(super) fn told(refusal: &AppError, whole: Option<u64>) -> Response {
     let code = refusal.code;
     let status =
         StatusCode::from_u16(code.http_status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
@@ -48,8 +48,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_page_says_what_is_wrong_this_time() {
-        let usual = Refusal::new(RECORDING_STORE_UNAVAILABLE);
-        let lines = async |refusal: &Refusal| {
+        let usual = AppError::new(RECORDING_STORE_UNAVAILABLE);
+        let lines = async |refusal: &AppError| {
             let page = told(refusal, None).into_body().into_string().await.unwrap();
             page.lines().map(str::to_owned).collect::<Vec<_>>()
         };

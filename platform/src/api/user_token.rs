@@ -5,14 +5,14 @@ use poem::http::header::AUTHORIZATION;
 use poem_openapi::registry::{MetaSecurityScheme, Registry};
 use yunling_app::accounts::sign_in;
 use yunling_app::auth::SignedIn;
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 
 /// The scheme's name in the description.
 pub(super) const SESSION: &str = "session";
 
 /// The user whose access token the `Authorization` header shows; nothing where it shows something
 /// else.
-pub(super) async fn shown(request: &Request) -> Option<Result<SignedIn, Refusal>> {
+pub(super) async fn shown(request: &Request) -> Option<Result<SignedIn, AppError>> {
     let token = token(request.headers().get(AUTHORIZATION)?.to_str().ok()?)?;
     Some(sign_in::check(request.data::<App>()?, token).await)
 }

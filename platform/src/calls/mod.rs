@@ -1,37 +1,14 @@
-//! The shell around the machines: rows become calls here, and calls become records.
-//!
-//! `dispatcher` claims rows and starts `conversation`s under `supervision`; each is one task that
-//! owns its machine. Click-to-call conversations have a folder of their own, `talk`. `feeder` turns
-//! the numbers of batches and campaigns into rows. `map` is the only place where engine events become
-//! domain inputs. `recovery` ends what an earlier process left behind, and for the `heir` what other
-//! nodes did.
+//! The `calls` role: rows become calls, and calls become records.
 
-mod admission;
-mod anchor;
-mod conversation;
-mod dispatcher;
-mod engine_line;
-mod facts;
-mod feeder;
-mod gate;
-mod heir;
-mod map;
-mod put_back;
-mod recovery;
-mod routes;
-mod sharing;
-mod shell;
+mod cluster;
+mod context;
+mod dispatch;
+mod engine;
+mod runtime;
 mod sip_trace;
-mod speak;
-mod story;
-mod supervision;
-mod talk;
 #[cfg(test)]
 mod tests;
-mod timers;
-mod trunk;
 mod trunks;
-mod waiting;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -43,10 +20,12 @@ use yunling_app::App;
 use yunling_domain::NodeNumber;
 use yunling_switch_contract::Engine;
 
-pub(crate) use routes::Routes;
-use shell::Shell;
-pub(crate) use trunk::plan as trunk_plan;
-pub(crate) use trunks::TrunkDesk;
+use cluster::{commands, limits, recovery, takeover};
+use context::CallContext;
+use dispatch::{admission, dispatcher, feeder, gate};
+pub(crate) use engine::event_router::EventRouter;
+pub(crate) use trunks::TrunkMonitor;
+pub(crate) use trunks::trunk::plan as trunk_plan;
 
 /// How long a claim holds without being renewed: a node that is silent for so long is dead.
 const LEASE_MS: i64 = 60_000;
@@ -65,14 +44,14 @@ pub(crate) struct Calls {
     dispatcher: tokio::task::JoinHandle<()>,
     recovery: tokio::task::JoinHandle<()>,
     keeper: tokio::task::JoinHandle<()>,
-    obeying: tokio::task::JoinHandle<()>,
+    commands: tokio::task::JoinHandle<()>,
     feeding: tokio::task::JoinHandle<()>,
     campaigning: tokio::task::JoinHandle<()>,
-    inheriting: tokio::task::JoinHandle<()>,
+    takeover: tokio::task::JoinHandle<()>,
     sharing: tokio::task::JoinHandle<()>,
     keeping: sip_trace::Keeping,
     #[cfg(test)]
-    shell: Arc<Shell>,
+    context: Arc<CallContext>,
 }
 
 impl Calls {
@@ -80,7 +59,7 @@ impl Calls {
     pub(crate) fn start(
         app: App,
         engine: Arc<dyn Engine>,
-        routes: Arc<Routes>,
+        routes: Arc<EventRouter>,
         node: NodeNumber,
         poked: Arc<Notify>,
     ) -> Self {
@@ -89,42 +68,45 @@ impl Calls {
         let running = TaskTracker::new();
         let admission = Arc::<admission::Admission>::default();
         app.trunks().ask_for_loads(Arc::clone(&admission) as _);
-        let desk = TrunkDesk::new(app.clone());
-        routes.tell_of_trunks(desk.clone());
+        let monitor = TrunkMonitor::new(app.clone());
+        routes.tell_of_trunks(monitor.clone());
         let keeper = tokio::spawn(trunks::keep(app.clone(), Arc::clone(&engine)));
         let halted = Arc::<feeder::Halted>::default();
         let (traces, keeping) = sip_trace::Keeper::start(app.clone());
-        let gate =
-            gate::Gate { app: app.clone(), admission: Arc::clone(&admission), desk: desk.clone() };
-        let talks = Arc::new(talk::TalkDesk::new(gate.clone()));
-        app.carry_talks(Arc::clone(&talks) as _);
-        let shell = Arc::new(Shell {
+        let gate = gate::Gate {
+            app: app.clone(),
+            admission: Arc::clone(&admission),
+            monitor: monitor.clone(),
+        };
+        let conversations = Arc::new(runtime::ConversationRegistry::new(gate.clone()));
+        app.set_conversations(Arc::clone(&conversations) as _);
+        let context = Arc::new(CallContext {
             app: app.clone(),
             traces,
             engine,
             routes,
             admission,
-            desk,
+            monitor,
             halted: Arc::clone(&halted),
             gate,
-            talks,
+            conversations,
             node,
             closing: closing.clone(),
         });
         let dispatcher = dispatcher::Dispatcher::new(
-            Arc::clone(&shell),
+            Arc::clone(&context),
             poked,
             draining.clone(),
             running.clone(),
         );
         let (stock_taken, ready) = tokio::sync::oneshot::channel();
-        let obeyed = Arc::clone(&shell);
-        let obeying = tokio::spawn(async move { talk::obey(&obeyed).await });
+        let commanded = Arc::clone(&context);
+        let commands = tokio::spawn(async move { commands::watch(&commanded).await });
         #[cfg(test)]
-        let shared = Arc::clone(&shell);
-        let inheriting = tokio::spawn(heir::watch(Arc::clone(&shell), draining.clone()));
-        let sharing = tokio::spawn(sharing::watch(Arc::clone(&shell), draining.clone()));
-        let recovery = tokio::spawn(recover(shell, stock_taken));
+        let shared = Arc::clone(&context);
+        let takeover = tokio::spawn(takeover::watch(Arc::clone(&context), draining.clone()));
+        let sharing = tokio::spawn(limits::watch(Arc::clone(&context), draining.clone()));
+        let recovery = tokio::spawn(recover(context, stock_taken));
         let drained = draining.clone();
         let dispatcher = tokio::spawn(async move {
             // Rows left behind are told apart from rows claimed anew only before the first claim.
@@ -143,14 +125,14 @@ impl Calls {
             dispatcher,
             recovery,
             keeper,
-            obeying,
+            commands,
             feeding,
             campaigning,
-            inheriting,
+            takeover,
             sharing,
             keeping,
             #[cfg(test)]
-            shell: shared,
+            context: shared,
         }
     }
 
@@ -174,20 +156,20 @@ impl Calls {
             }
         }
         self.recovery.abort();
-        self.inheriting.abort();
+        self.takeover.abort();
         self.sharing.abort();
         self.keeper.abort();
-        self.obeying.abort();
+        self.commands.abort();
         self.keeping.stop(LAST_TRACES).await;
     }
 }
 
-async fn recover(shell: Arc<Shell>, stock_taken: tokio::sync::oneshot::Sender<()>) {
+async fn recover(context: Arc<CallContext>, stock_taken: tokio::sync::oneshot::Sender<()>) {
     let interrupted = loop {
         let stock = async {
-            sharing::look(&shell).await?;
-            feeder::look(&shell.app, &shell.halted).await?;
-            recovery::take_stock(&shell).await
+            limits::look(&context).await?;
+            feeder::look(&context.app, &context.halted).await?;
+            recovery::take_stock(&context).await
         };
         match stock.await {
             Ok(interrupted) => break interrupted,
@@ -198,5 +180,5 @@ async fn recover(shell: Arc<Shell>, stock_taken: tokio::sync::oneshot::Sender<()
         }
     };
     let _ = stock_taken.send(());
-    recovery::end_all(&shell, interrupted).await;
+    recovery::end_all(&context, interrupted).await;
 }

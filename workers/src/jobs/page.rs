@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::json;
 use tokio::sync::Notify;
 use yunling_app::system::dead_letters;
-use yunling_app::{App, Operator, Refusal};
+use yunling_app::{App, AppError, Operator};
 use yunling_domain::error_code::{NO_WORKERS, NOT_FOUND};
 use yunling_domain::{AccountId, Micros};
 use yunling_store::audit::{self, AuditEntry};
@@ -38,7 +38,7 @@ pub struct Queue {
 ///
 /// # Errors
 /// Those of the database.
-pub async fn list_queues(app: &App, _operator: &Operator) -> Result<Vec<Queue>, Refusal> {
+pub async fn list_queues(app: &App, _operator: &Operator) -> Result<Vec<Queue>, AppError> {
     let reader = app.store().reader();
     let depths = depth::read(app).await?;
     let (running, mut figures) = (jobs::running(reader).await?, jobs::figures(reader).await?);
@@ -60,10 +60,10 @@ pub async fn list_queues(app: &App, _operator: &Operator) -> Result<Vec<Queue>, 
 ///
 /// # Errors
 /// `NOT_FOUND` where there is no such queue; `NO_WORKERS`; those of the database.
-pub async fn run_now(app: &App, operator: &Operator, queue: &str) -> Result<(), Refusal> {
+pub async fn run_now(app: &App, operator: &Operator, queue: &str) -> Result<(), AppError> {
     let unknown = || {
         let names = KINDS.map(|kind| kind.queue).join(", ");
-        Refusal::new(NOT_FOUND).with_detail(format!("there is no such queue; there are: {names}"))
+        AppError::new(NOT_FOUND).with_detail(format!("there is no such queue; there are: {names}"))
     };
     let kind = Kind::named(queue).ok_or_else(unknown)?;
     push(app, kind).await?;
@@ -86,7 +86,7 @@ pub async fn run_now(app: &App, operator: &Operator, queue: &str) -> Result<(), 
 ///
 /// # Errors
 /// `NOT_FOUND` where there is no such dead letter; `NO_WORKERS`; those of the database.
-pub async fn run_again(app: &App, operator: &Operator, letter: &str) -> Result<(), Refusal> {
+pub async fn run_again(app: &App, operator: &Operator, letter: &str) -> Result<(), AppError> {
     let failing = dead_letters::try_again(app, operator, letter).await?;
     // A queue of an earlier release has nobody to work for it.
     match Kind::named(&failing.work.queue) {
@@ -95,9 +95,9 @@ pub async fn run_again(app: &App, operator: &Operator, letter: &str) -> Result<(
     }
 }
 
-async fn push(app: &App, kind: &Kind) -> Result<(), Refusal> {
+async fn push(app: &App, kind: &Kind) -> Result<(), AppError> {
     if tables::pending(app.store()).await? > 0 {
-        return Err(Refusal::new(NO_WORKERS));
+        return Err(AppError::new(NO_WORKERS));
     }
     let desk = Desk::new(app.clone(), Arc::new(Notify::new()));
     let key = format!("now-{}", app.clock().now().0);

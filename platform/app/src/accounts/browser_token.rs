@@ -5,7 +5,7 @@
 use crate::auth::{AuthFailure, Dial, Granted, Page, Principal, Scope, Scopes};
 use crate::requests::fields::{bad, number, parameter};
 use crate::requests::idempotency::{Idempotency, Once, Repeatable};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use aws_lc_rs::hmac;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -88,7 +88,7 @@ pub async fn mint(
     application: &ApplicationId,
     wish: &Wish,
     idempotency: Option<Idempotency>,
-) -> Result<Once<Minted>, Refusal> {
+) -> Result<Once<Minted>, AppError> {
     let repeatable = Repeatable::new(app, caller, ROUTE, idempotency);
     if let Some(earlier) = repeatable.earlier().await? {
         return Ok(earlier);
@@ -101,13 +101,13 @@ fn sign(
     caller: &Granted<Dial>,
     application: &ApplicationId,
     wish: &Wish,
-) -> Result<Minted, Refusal> {
+) -> Result<Minted, AppError> {
     let directory = app.directory();
     if directory.application(caller.account(), application).is_none() {
-        return Err(Refusal::new(UNKNOWN_APPLICATION));
+        return Err(AppError::new(UNKNOWN_APPLICATION));
     }
     let credential = caller.credential().ok_or_else(|| {
-        Refusal::new(SCOPE_MISSING).with_detail("expected the account's token or an API key of it")
+        AppError::new(SCOPE_MISSING).with_detail("expected the account's token or an API key of it")
     })?;
     let ttl_s = wish.ttl_s.unwrap_or(USUAL_TTL_S);
     if !(1..=MAX_TTL_S).contains(&ttl_s) {
@@ -135,14 +135,14 @@ fn sign(
     };
     let claims = serde_json::to_vec(&claims).map_err(|error| {
         tracing::error!(%error, "a browser token's claims are no JSON");
-        Refusal::new(INTERNAL)
+        AppError::new(INTERNAL)
     })?;
     let body = URL_SAFE_NO_PAD.encode(claims);
     let mark = URL_SAFE_NO_PAD.encode(hmac::sign(&key(app), body.as_bytes()));
     Ok(Minted { token: format!("{PREFIX}{body}.{mark}"), subject, expires_at })
 }
 
-fn sound_subject(text: &str) -> Result<String, Refusal> {
+fn sound_subject(text: &str) -> Result<String, AppError> {
     let text = text.trim();
     let chars = text.chars().count();
     if (1..=MAX_SUBJECT_CHARS).contains(&chars) && !text.chars().any(char::is_control) {
@@ -163,12 +163,12 @@ pub fn check(
     token: &str,
     path_account: &str,
     path_application: &str,
-) -> Result<(Principal, Page), Refusal> {
+) -> Result<(Principal, Page), AppError> {
     let unknown =
-        || Refusal::new(UNAUTHORIZED).with_detail("the browser token is not valid (any more)");
+        || AppError::new(UNAUTHORIZED).with_detail("the browser token is not valid (any more)");
     let claims = read(app, token).ok_or_else(unknown)?;
     if app.clock().now().second() >= claims.expires_s {
-        return Err(Refusal::new(TOKEN_EXPIRED));
+        return Err(AppError::new(TOKEN_EXPIRED));
     }
     let (directory, id) = (app.directory(), AccountId::new(claims.account));
     if !directory.has_credential(&id, &claims.credential) {
@@ -176,16 +176,15 @@ pub fn check(
     }
     let account = directory.account(&id).ok_or_else(unknown)?;
     if path_account != id.as_str() {
-        return Err(Refusal::new(ACCOUNT_MISMATCH)
+        return Err(AppError::new(ACCOUNT_MISMATCH)
             .with_detail("the account in the path is not the browser token's"));
     }
     if account.suspended {
         return Err(AuthFailure::Suspended.into());
     }
     if path_application != claims.application {
-        return Err(
-            Refusal::new(SCOPE_MISSING).with_detail("the browser token is for another application")
-        );
+        return Err(AppError::new(SCOPE_MISSING)
+            .with_detail("the browser token is for another application"));
     }
     let principal = Principal {
         account: id,

@@ -5,7 +5,7 @@ use crate::auth::{Granted, ManageKeys, Scope};
 use crate::config::directory::AllowedAddresses;
 use crate::requests::idempotency::{Idempotency, Once, Repeatable};
 use crate::secrets::{ApiKey, Plain};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use std::collections::BTreeSet;
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, MISSING_PARAMETER, SCOPE_MISSING};
@@ -42,7 +42,7 @@ pub async fn mint_api_key(
     scopes: &BTreeSet<Scope>,
     addresses: &[String],
     idempotency: Option<Idempotency>,
-) -> Result<Once<MintedKey>, Refusal> {
+) -> Result<Once<MintedKey>, AppError> {
     let told = |(id, key): (String, String)| MintedKey { id, key: Plain::new(key) };
     let repeatable = Repeatable::new(app, caller, ROUTE, idempotency);
     if let Some(earlier) = repeatable.earlier().await? {
@@ -50,17 +50,17 @@ pub async fn mint_api_key(
     }
     let label = label.trim();
     if label.is_empty() || label.chars().count() > MAX_LABEL_CHARS {
-        return Err(Refusal::field(
+        return Err(AppError::field(
             BAD_PARAMETER,
             "label",
             format!("expected 1 to {MAX_LABEL_CHARS} characters"),
         ));
     }
     if scopes.is_empty() {
-        return Err(Refusal::field(MISSING_PARAMETER, "scopes", "missing scopes"));
+        return Err(AppError::field(MISSING_PARAMETER, "scopes", "missing scopes"));
     }
     if let Some(lacking) = scopes.iter().find(|scope| !caller.scopes().include(**scope)) {
-        return Err(Refusal::field(
+        return Err(AppError::field(
             SCOPE_MISSING,
             "scopes",
             format!("an API key hands on only scopes that it has: it has no {lacking}"),
@@ -111,8 +111,8 @@ pub async fn mint_api_key(
     Ok(minted.map(told))
 }
 
-fn too_many() -> Refusal {
-    Refusal::new(CONFLICT).with_detail(format!(
+fn too_many() -> AppError {
+    AppError::new(CONFLICT).with_detail(format!(
         "the account has {MAX_VALID_KEYS} valid API keys, the most that there can be: revoke one first"
     ))
 }

@@ -1,7 +1,7 @@
 //! Revokes an API key: from now on it authenticates nobody.
 
 use crate::auth::{Granted, ManageKeys};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::{Lane, credentials};
@@ -14,9 +14,9 @@ pub async fn revoke_api_key(
     app: &App,
     caller: &Granted<ManageKeys>,
     id: &str,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     if !credentials::has_key(app.store().reader(), caller.account(), id).await? {
-        return Err(Refusal::new(NOT_FOUND).with_detail("the account has no API key with this id"));
+        return Err(AppError::new(NOT_FOUND).with_detail("the account has no API key with this id"));
     }
     let now = app.clock().now();
     let (account, id) = (caller.account().clone(), id.to_owned());

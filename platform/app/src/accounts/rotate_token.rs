@@ -6,7 +6,7 @@ use crate::auth::{Granted, ManageKeys, Scopes};
 use crate::config::documents::{ResourceKind, SecretName};
 use crate::config::stored::{StoredDoc, StoredSecret};
 use crate::secrets::{ApiKey, Plain};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::error_code::{INTERNAL, NOT_FOUND, SCOPE_MISSING};
 use yunling_domain::{AccountId, Micros};
@@ -19,9 +19,9 @@ use yunling_store::{Lane, credentials};
 /// # Errors
 /// `SCOPE_MISSING` for an API key, which would get more than it has; `NOT_FOUND` without an account;
 /// `CONFLICT` where somebody changed the account at the same moment.
-pub async fn rotate_token(app: &App, caller: &Granted<ManageKeys>) -> Result<Plain, Refusal> {
+pub async fn rotate_token(app: &App, caller: &Granted<ManageKeys>) -> Result<Plain, AppError> {
     if *caller.scopes() != Scopes::All {
-        return Err(Refusal::new(SCOPE_MISSING).with_detail(
+        return Err(AppError::new(SCOPE_MISSING).with_detail(
             "expected the account's token: an API key would get one that may do more than itself",
         ));
     }
@@ -30,13 +30,13 @@ pub async fn rotate_token(app: &App, caller: &Granted<ManageKeys>) -> Result<Pla
     let row =
         resources::get(app.store().reader(), kind.as_str(), account.as_str(), account.as_str())
             .await?
-            .ok_or_else(|| Refusal::new(NOT_FOUND).with_detail("there is no such account"))?;
+            .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("there is no such account"))?;
     let version = row.version;
     let columns = (row.kind.as_str(), row.account_sid, row.key);
     let mut doc =
         StoredDoc::from_columns(columns, row.doc, row.applied, &row.owner).map_err(|error| {
             tracing::error!(%error, "a stored resource cannot be changed");
-            Refusal::new(INTERNAL)
+            AppError::new(INTERNAL)
         })?;
 
     let now = app.clock().now();

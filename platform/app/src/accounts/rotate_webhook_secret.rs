@@ -6,7 +6,7 @@ use crate::auth::{Granted, ManageKeys};
 use crate::config::documents::{ResourceKind, SecretName};
 use crate::config::stored::{SealedSecret, StoredDoc, StoredSecret, seal_place};
 use crate::secrets::{Plain, WebhookSecret};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::ApplicationId;
 use yunling_domain::error_code::{CONFLICT, INTERNAL, NOT_FOUND};
@@ -33,14 +33,14 @@ pub async fn rotate_webhook_secret(
     caller: &Granted<ManageKeys>,
     application: &ApplicationId,
     step: Rotation,
-) -> Result<Option<Plain>, Refusal> {
+) -> Result<Option<Plain>, AppError> {
     let account = caller.account();
     let kind = ResourceKind::Application;
     let row =
         resources::get(app.store().reader(), kind.as_str(), account.as_str(), application.as_str())
             .await?
             .ok_or_else(|| {
-                Refusal::new(NOT_FOUND).with_detail("the account has no such application")
+                AppError::new(NOT_FOUND).with_detail("the account has no such application")
             })?;
     let version = row.version;
     let mut doc = read(row)?;
@@ -84,22 +84,22 @@ pub async fn rotate_webhook_secret(
     Ok(fresh)
 }
 
-fn read(row: Resource) -> Result<StoredDoc, Refusal> {
+fn read(row: Resource) -> Result<StoredDoc, AppError> {
     let columns = (row.kind.as_str(), row.account_sid, row.key);
     StoredDoc::from_columns(columns, row.doc, row.applied, &row.owner).map_err(|error| {
         tracing::error!(%error, "a stored resource cannot be changed");
-        Refusal::new(INTERNAL)
+        AppError::new(INTERNAL)
     })
 }
 
-fn begin(app: &App, doc: &mut StoredDoc) -> Result<Plain, Refusal> {
+fn begin(app: &App, doc: &mut StoredDoc) -> Result<Plain, AppError> {
     let mut active = match doc.secrets.remove(&SecretName::WebhookSecret) {
         Some(StoredSecret::Sealed { active }) => active,
         _ => Vec::new(),
     };
     if active.len() > 1 {
         let detail = "a rotation is under way already: finish it first";
-        return Err(Refusal::new(CONFLICT).with_detail(detail));
+        return Err(AppError::new(CONFLICT).with_detail(detail));
     }
     let fresh = WebhookSecret::mint(app.random()).to_plain();
     let place = seal_place(doc.kind, &doc.account, &doc.key, SecretName::WebhookSecret);

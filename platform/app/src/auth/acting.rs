@@ -1,7 +1,7 @@
 //! In which account somebody acts who names one: their own, or a sub-account of it.
 
 use super::{Granted, Principal, Scope, ScopeKind, Scopes};
-use crate::Refusal;
+use crate::AppError;
 use crate::config::directory::Directory;
 use yunling_domain::AccountId;
 use yunling_domain::error_code::{ACCOUNT_MISMATCH, ACCOUNT_SUSPENDED};
@@ -16,7 +16,7 @@ pub(super) fn own_or_below(
     own: &AccountId,
     scopes: &Scopes,
     named: &str,
-) -> Result<AccountId, Refusal> {
+) -> Result<AccountId, AppError> {
     if named == own.as_str() {
         return Ok(own.clone());
     }
@@ -25,14 +25,14 @@ pub(super) fn own_or_below(
     });
     let below = below.ok_or_else(nowhere)?;
     if below.suspended {
-        return Err(Refusal::new(ACCOUNT_SUSPENDED));
+        return Err(AppError::new(ACCOUNT_SUSPENDED));
     }
     Ok(below.id.clone())
 }
 
 /// Whether there is such an account is not told.
-pub(super) fn nowhere() -> Refusal {
-    Refusal::new(ACCOUNT_MISMATCH)
+pub(super) fn nowhere() -> AppError {
+    AppError::new(ACCOUNT_MISMATCH)
         .with_detail("Yunling-Account: there is no such account in which you may act")
 }
 
@@ -47,7 +47,7 @@ impl Principal {
         &self,
         directory: &Directory,
         named: Option<&str>,
-    ) -> Result<Granted<S>, Refusal> {
+    ) -> Result<Granted<S>, AppError> {
         let account = match named {
             Some(named) => own_or_below(directory, &self.account, &self.scopes, named)?,
             None => self.account.clone(),

@@ -4,7 +4,7 @@
 use super::{Principal, Scopes};
 use crate::config::directory::{Credential, CredentialKind, Directory};
 use crate::secrets::Plain;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use base64::Engine as _;
 use base64::alphabet;
 use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
@@ -50,7 +50,7 @@ fn seen(address: &Option<IpAddr>) -> String {
     address.map_or_else(|| "an unknown address".to_owned(), |address| address.to_string())
 }
 
-impl From<AuthFailure> for Refusal {
+impl From<AuthFailure> for AppError {
     fn from(failure: AuthFailure) -> Self {
         let code = match failure {
             AuthFailure::Missing | AuthFailure::Malformed | AuthFailure::Unknown => UNAUTHORIZED,
@@ -245,7 +245,7 @@ mod tests {
             let address = address.map(|address| address.parse().unwrap());
             authenticate_basic(&world.app, Some(&login), ACCOUNT, address)
         };
-        let refusal = Refusal::from(from(Some("198.51.100.7")).unwrap_err());
+        let refusal = AppError::from(from(Some("198.51.100.7")).unwrap_err());
         assert_eq!(refusal.code, ADDRESS_NOT_ALLOWED);
         assert!(refusal.detail.ends_with("do not have 198.51.100.7"), "{refusal}");
         assert_eq!(from(None), Err(AuthFailure::Elsewhere(None)));

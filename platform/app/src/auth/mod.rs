@@ -17,7 +17,7 @@ pub(crate) use basic::{credential_of, user_of};
 pub use page::Page;
 pub use signed_in::SignedIn;
 
-use crate::Refusal;
+use crate::AppError;
 use std::collections::BTreeSet;
 use std::fmt;
 use std::marker::PhantomData;
@@ -103,7 +103,7 @@ impl Principal {
     ///
     /// # Errors
     /// `SCOPE_MISSING`: the credential is an API key without this scope.
-    pub fn grant<S: ScopeKind>(&self) -> Result<Granted<S>, Refusal> {
+    pub fn grant<S: ScopeKind>(&self) -> Result<Granted<S>, AppError> {
         if self.scopes.include(S::SCOPE) {
             Ok(Granted {
                 account: self.account.clone(),
@@ -115,7 +115,7 @@ impl Principal {
                 scope: PhantomData,
             })
         } else {
-            Err(Refusal::new(SCOPE_MISSING)
+            Err(AppError::new(SCOPE_MISSING)
                 .with_detail(format!("the API key has no scope {}", S::SCOPE)))
         }
     }

@@ -1,6 +1,6 @@
 use super::acting::{nowhere, own_or_below};
 use super::{Granted, Operator, ScopeKind, Scopes};
-use crate::Refusal;
+use crate::AppError;
 use crate::config::directory::{Directory, User};
 use crate::config::documents::Role;
 use std::marker::PhantomData;
@@ -38,11 +38,11 @@ impl SignedIn {
         &self,
         directory: &Directory,
         named: Option<&str>,
-    ) -> Result<Granted<S>, Refusal> {
+    ) -> Result<Granted<S>, AppError> {
         let scopes = self.user.role.scopes();
         let account = self.acting_in(directory, named, &scopes)?;
         if !scopes.include(S::SCOPE) {
-            return Err(Refusal::new(SCOPE_MISSING)
+            return Err(AppError::new(SCOPE_MISSING)
                 .with_detail(format!("your role does not have the scope {}", S::SCOPE)));
         }
         Ok(Granted {
@@ -61,7 +61,7 @@ impl SignedIn {
         directory: &Directory,
         named: Option<&str>,
         scopes: &Scopes,
-    ) -> Result<AccountId, Refusal> {
+    ) -> Result<AccountId, AppError> {
         let own = &self.user.account;
         let Some(named) = named else {
             return match self.user.role {
@@ -78,8 +78,8 @@ impl SignedIn {
 }
 
 /// What an operator is told who asks for what belongs to an account.
-fn no_account() -> Refusal {
-    Refusal::new(SCOPE_MISSING).with_detail(
+fn no_account() -> AppError {
+    AppError::new(SCOPE_MISSING).with_detail(
         "an operator belongs to no account: expected the header Yunling-Account with the AccountSid to act in",
     )
 }
@@ -93,10 +93,10 @@ impl Operator {
         &self,
         directory: &Directory,
         named: Option<&str>,
-    ) -> Result<Granted<S>, Refusal> {
+    ) -> Result<Granted<S>, AppError> {
         let account = AccountId::new(named.ok_or_else(no_account)?);
         if directory.account(&account).is_none() {
-            return Err(Refusal::new(ACCOUNT_MISMATCH)
+            return Err(AppError::new(ACCOUNT_MISMATCH)
                 .with_detail("Yunling-Account: there is no such account"));
         }
         Ok(self.in_account(account))

@@ -2,7 +2,7 @@
 
 use super::get::{BatchView, not_found, view};
 use crate::auth::{Granted, SendNotices};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_domain::error_code::CONFLICT;
 use yunling_store::Lane;
@@ -41,7 +41,7 @@ pub async fn change(
     caller: &Granted<SendNotices>,
     id: &RequestId,
     change: Change,
-) -> Result<BatchView, Refusal> {
+) -> Result<BatchView, AppError> {
     let now = app.clock().now();
     let (account, request) = (caller.account().clone(), id.clone());
     let entry = AuditEntry {
@@ -73,7 +73,7 @@ pub async fn change(
         None => return Err(not_found(id)),
         Some(Changed::NotIn(state)) => {
             let detail = format!("the batch is {}", state.as_str());
-            return Err(Refusal::new(CONFLICT).with_detail(detail));
+            return Err(AppError::new(CONFLICT).with_detail(detail));
         }
         Some(Changed::Yes | Changed::AlreadySo) => {}
     }

@@ -1,7 +1,7 @@
 //! One batch of an account, with its counts and its pace.
 
 use crate::auth::{Granted, ReadCalls, ScopeKind};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::batch::{Pace, RATE_OVER_MS, pace};
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_domain::{Micros, RequestId};
@@ -30,8 +30,8 @@ impl BatchView {
     }
 }
 
-pub(crate) fn not_found(id: &RequestId) -> Refusal {
-    Refusal::new(NOT_FOUND).with_detail(format!("the account has no batch {id}"))
+pub(crate) fn not_found(id: &RequestId) -> AppError {
+    AppError::new(NOT_FOUND).with_detail(format!("the account has no batch {id}"))
 }
 
 /// The batch with this identifier.
@@ -42,7 +42,7 @@ pub async fn get(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &RequestId,
-) -> Result<BatchView, Refusal> {
+) -> Result<BatchView, AppError> {
     view(app, caller, id).await
 }
 
@@ -51,7 +51,7 @@ pub(crate) async fn view<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     id: &RequestId,
-) -> Result<BatchView, Refusal> {
+) -> Result<BatchView, AppError> {
     let now = app.clock().now();
     let since = now.plus_ms(-RATE_OVER_MS);
     let found = batches::get(app.store().reader(), caller.account(), id, since).await?;

@@ -2,7 +2,7 @@
 
 use super::get::BatchView;
 use crate::auth::{Granted, ReadCalls};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::batch::RATE_OVER_MS;
 use yunling_store::{Page, PageRequest, batches};
 
@@ -14,7 +14,7 @@ pub async fn list(
     app: &App,
     caller: &Granted<ReadCalls>,
     page: &PageRequest,
-) -> Result<Page<BatchView>, Refusal> {
+) -> Result<Page<BatchView>, AppError> {
     let now = app.clock().now();
     let since = now.plus_ms(-RATE_OVER_MS);
     let found = batches::list(app.store().reader(), caller.account(), since, page).await?;

@@ -1,7 +1,7 @@
 //! One callback of an account, with every attempt at its delivery.
 
 use crate::auth::{Granted, ReadDeliveries};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
 use yunling_store::deliveries::{self, Delivery};
@@ -14,9 +14,9 @@ pub async fn get(
     app: &App,
     caller: &Granted<ReadDeliveries>,
     id: &str,
-) -> Result<(Delivery, Vec<DeliveryAttempt>), Refusal> {
+) -> Result<(Delivery, Vec<DeliveryAttempt>), AppError> {
     let found = deliveries::get(app.store().reader(), caller.account(), id).await?;
     found.ok_or_else(|| {
-        Refusal::new(NOT_FOUND).with_detail(format!("the account has no delivery {id}"))
+        AppError::new(NOT_FOUND).with_detail(format!("the account has no delivery {id}"))
     })
 }

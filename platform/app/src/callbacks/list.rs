@@ -1,7 +1,7 @@
 //! Callbacks of an account and how their delivery went, newest first.
 
 use crate::auth::{Granted, ReadDeliveries};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_store::deliveries::{self, Delivery, DeliveryFilter};
 use yunling_store::{Page, PageRequest};
 
@@ -14,6 +14,6 @@ pub async fn list(
     caller: &Granted<ReadDeliveries>,
     filter: &DeliveryFilter,
     page: &PageRequest,
-) -> Result<Page<Delivery>, Refusal> {
+) -> Result<Page<Delivery>, AppError> {
     Ok(deliveries::list(app.store().reader(), caller.account(), filter, page).await?)
 }

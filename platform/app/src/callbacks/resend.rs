@@ -3,7 +3,7 @@
 
 use crate::auth::{Granted, ResendDeliveries};
 use crate::requests::idempotency::{Idempotency, Once, Repeatable};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::{AccountId, Micros};
 use yunling_store::audit::{self, AuditEntry};
@@ -24,7 +24,7 @@ pub async fn resend(
     caller: &Granted<ResendDeliveries>,
     which: Resend,
     idempotency: Option<Idempotency>,
-) -> Result<Once<u64>, Refusal> {
+) -> Result<Once<u64>, AppError> {
     let repeatable = Repeatable::new(app, caller, ROUTE, idempotency);
     if let Some(earlier) = repeatable.earlier().await? {
         return Ok(earlier);

@@ -2,7 +2,7 @@
 //! that a pause, an entry in the do-not-call list, narrower hours or the rest of a caller ID hold for calls
 //! that wait for a line too.
 
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::Value;
 use yunling_domain::Number;
 use yunling_domain::campaign::{
@@ -28,11 +28,11 @@ pub enum Brief {
 /// # Errors
 /// `INTERNAL` where the rows are not to be read; `UNSPEAKABLE` where the contents cannot be said to
 /// this number; a passing fault of the database.
-pub async fn run(app: &App, attempt: &NewAttempt, spec: Value) -> Result<Brief, Refusal> {
+pub async fn run(app: &App, attempt: &NewAttempt, spec: Value) -> Result<Brief, AppError> {
     let call = &attempt.call_id;
     let unreadable = |detail: String| {
         tracing::error!(detail, call = %call, "the rows of a campaign's call cannot be read");
-        Refusal::new(INTERNAL).with_detail("a campaign's rows cannot be read")
+        AppError::new(INTERNAL).with_detail("a campaign's rows cannot be read")
     };
     let found = briefing(app.store().reader(), call).await?;
     let found = found.ok_or_else(|| unreadable("the call is none of a campaign's".to_owned()))?;
@@ -60,7 +60,7 @@ pub async fn run(app: &App, attempt: &NewAttempt, spec: Value) -> Result<Brief, 
         serde_json::from_value(found.variables).map_err(|error| unreadable(error.to_string()))?;
     let spec = contents
         .fill(&variables)
-        .map_err(|error| Refusal::new(UNSPEAKABLE).with_detail(error.to_string()))?;
+        .map_err(|error| AppError::new(UNSPEAKABLE).with_detail(error.to_string()))?;
     Ok(Brief::Say(spec))
 }
 
@@ -76,7 +76,7 @@ fn is_in_hours(app: &App, attempt: &NewAttempt, mut rules: Rules) -> bool {
 
 /// Whether the caller ID that was chosen for the call rests by now: some hundred calls may have waited for
 /// a line since.
-async fn rests(app: &App, attempt: &NewAttempt, lines: &Lines) -> Result<bool, Refusal> {
+async fn rests(app: &App, attempt: &NewAttempt, lines: &Lines) -> Result<bool, AppError> {
     let (Some(rest), Some(from)) = (lines.rest, &attempt.from_number) else { return Ok(false) };
     let reader = app.store().reader();
     let calls = line_calls(reader, &attempt.account, from, rest.over_calls).await?;

@@ -4,7 +4,7 @@ use super::get::{CampaignView, view};
 use super::not_found;
 use super::recur::next_time;
 use crate::auth::{Granted, SendNotices};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::cron::Cron;
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, INTERNAL, QUEUE_FULL};
 use yunling_domain::{Micros, RequestId};
@@ -49,7 +49,7 @@ pub async fn run(
     caller: &Granted<SendNotices>,
     id: &RequestId,
     change: Change,
-) -> Result<CampaignView, Refusal> {
+) -> Result<CampaignView, AppError> {
     let now = app.clock().now();
     let found = campaigns::get(app.store().reader(), caller.account(), id).await?;
     let campaign = found.ok_or_else(|| not_found(id))?.campaign;
@@ -103,7 +103,7 @@ pub async fn run(
             })
         })
         .await?;
-    let conflict = |detail: String| Err(Refusal::new(CONFLICT).with_detail(detail));
+    let conflict = |detail: String| Err(AppError::new(CONFLICT).with_detail(detail));
     match changed {
         None => return Err(not_found(id)),
         Some(Changed::NotIn(state)) => {
@@ -119,24 +119,24 @@ pub async fn run(
 }
 
 /// Every number would be done at once, and nothing would bring them back.
-fn is_not_over(campaign: &Campaign, now: Micros) -> Result<(), Refusal> {
+fn is_not_over(campaign: &Campaign, now: Micros) -> Result<(), AppError> {
     let is_stopped = matches!(campaign.state, CampaignState::Draft | CampaignState::Paused);
     match campaign.rules.schedule.ends_at {
         Some(end) if is_stopped && end <= now => {
-            Err(Refusal::field(BAD_PARAMETER, "endsAt", "the end has passed: change it first"))
+            Err(AppError::field(BAD_PARAMETER, "endsAt", "the end has passed: change it first"))
         }
         _ => Ok(()),
     }
 }
 
 /// Numbers of drafts count: they are stored as well.
-async fn room_for_all(app: &App, caller: &Granted<SendNotices>) -> Result<(), Refusal> {
+async fn room_for_all(app: &App, caller: &Granted<SendNotices>) -> Result<(), AppError> {
     let most = app.settings().calls.batch_max_waiting;
     let (_, waiting) = campaigns::unfinished_of(app.store().reader(), caller.account()).await?;
     if waiting > u64::from(most) {
         let detail =
             format!("{waiting} numbers of the account's campaigns wait: at most {most} may");
-        return Err(Refusal::new(QUEUE_FULL).with_detail(detail));
+        return Err(AppError::new(QUEUE_FULL).with_detail(detail));
     }
     Ok(())
 }
@@ -149,11 +149,11 @@ fn missed(campaign: &Campaign, now: Micros) -> Option<(Micros, Option<Micros>)> 
 }
 
 /// When a recurring campaign comes round for the first time; nothing for any other.
-pub(super) fn first_fire(campaign: &Campaign, now: Micros) -> Result<Option<Micros>, Refusal> {
+pub(super) fn first_fire(campaign: &Campaign, now: Micros) -> Result<Option<Micros>, AppError> {
     let Some(text) = &campaign.cron else { return Ok(None) };
     let cron: Cron = text.parse().map_err(|error| {
         tracing::error!(%error, request = %campaign.id, "a stored recurring time cannot be read");
-        Refusal::new(INTERNAL)
+        AppError::new(INTERNAL)
     })?;
     let rules = &campaign.rules;
     // `next_after` leaves out the instant it is given: a time that falls on the very start counts too.
@@ -162,6 +162,6 @@ pub(super) fn first_fire(campaign: &Campaign, now: Micros) -> Result<Option<Micr
     let next = cron.next_after(rules.zones.default_zone(), from);
     match next.filter(|at| rules.schedule.ends_at.is_none_or(|end| *at < end)) {
         Some(next) => Ok(Some(next)),
-        None => Err(Refusal::field(BAD_PARAMETER, "cron", "no such time comes before the end")),
+        None => Err(AppError::field(BAD_PARAMETER, "cron", "no such time comes before the end")),
     }
 }

@@ -9,7 +9,7 @@ use crate::notices;
 use crate::notices::submit::accept::urls;
 use crate::requests::fields::FieldText;
 use crate::requests::idempotency::{Idempotency, Once, Repeatable};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::{QUEUE_FULL, UNKNOWN_APPLICATION};
 use yunling_domain::{IdKind, RequestId};
 use yunling_store::RequestKind;
@@ -32,7 +32,7 @@ pub async fn run(
     caller: &Granted<SendNotices>,
     definition: &Definition,
     idempotency: Option<Idempotency>,
-) -> Result<Once<CampaignView>, Refusal> {
+) -> Result<Once<CampaignView>, AppError> {
     let repeatable = Repeatable::new(app, caller, ROUTE, idempotency);
     let made = match repeatable.earlier().await? {
         Some(earlier) => earlier,
@@ -48,11 +48,11 @@ async fn make(
     caller: &Granted<SendNotices>,
     definition: &Definition,
     repeatable: Repeatable,
-) -> Result<Once<RequestId>, Refusal> {
+) -> Result<Once<RequestId>, AppError> {
     app.takes_requests()?;
     let directory = app.directory();
     let account =
-        directory.account(caller.account()).ok_or_else(|| Refusal::new(UNKNOWN_APPLICATION))?;
+        directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let appid = FieldText::Text(definition.appid.clone());
     let application = notices::submit::application(account, &appid)?;
     let checked = definition::check(app, account, application, definition)?;
@@ -61,7 +61,7 @@ async fn make(
         let detail = format!(
             "{unfinished} campaigns of the account are not finished: at most {MOST_UNFINISHED} may be"
         );
-        return Err(Refusal::new(QUEUE_FULL).with_detail(detail));
+        return Err(AppError::new(QUEUE_FULL).with_detail(detail));
     }
     let now = app.clock().now();
     let id = RequestId::new(app.ids().mint(IdKind::Request));

@@ -3,7 +3,7 @@
 use crate::config::directory::{Account, Application};
 use crate::notices::submit::validate::lang;
 use crate::requests::fields::{FieldText, bad, media_is_there, missing, number, parameter, url};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use chrono::{NaiveDate, Weekday};
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -131,7 +131,7 @@ pub(super) fn check(
     account: &Account,
     application: &Application,
     definition: &Definition,
-) -> Result<Checked, Refusal> {
+) -> Result<Checked, AppError> {
     let name = definition.name.trim();
     if !(1..=NAME_CHARS).contains(&name.chars().count()) || name.contains('\0') {
         return Err(bad("name", format!("expected 1 to {NAME_CHARS} characters")));
@@ -159,21 +159,21 @@ pub(super) fn check(
 }
 
 /// Reads a text of a field.
-fn read<T: FromStr<Err: Display>>(field: impl Into<String>, text: &str) -> Result<T, Refusal> {
+fn read<T: FromStr<Err: Display>>(field: impl Into<String>, text: &str) -> Result<T, AppError> {
     text.trim().parse().map_err(|error| bad(field, error))
 }
 
 fn read_option<T: FromStr<Err: Display>>(
     field: &str,
     text: Option<&str>,
-) -> Result<Option<T>, Refusal> {
+) -> Result<Option<T>, AppError> {
     text.filter(|text| !text.trim().is_empty()).map(|text| read(field, text)).transpose()
 }
 
 fn contents(
     definition: &Definition,
     application: &Application,
-) -> Result<CampaignContents, Refusal> {
+) -> Result<CampaignContents, AppError> {
     if definition.contents.is_empty() {
         return Err(missing("contents"));
     }
@@ -201,7 +201,7 @@ fn contents(
     }
     let finish_voice = definition.finishvoice.as_deref().map(str::trim);
     let contents = CampaignContents {
-        contents: items.collect::<Result<_, Refusal>>()?,
+        contents: items.collect::<Result<_, AppError>>()?,
         times,
         finish_key: read_option("finishkey", definition.finishkey.as_deref())?,
         repeat_key: read_option("repeatkey", definition.repeatkey.as_deref())?,
@@ -224,14 +224,14 @@ fn contents(
     Ok(contents)
 }
 
-fn unspeakable(error: &FillError) -> Refusal {
+fn unspeakable(error: &FillError) -> AppError {
     let field = match error {
         FillError::BadPlace { index } | FillError::Missing { index, .. } => {
             format!("contents[{index}].content")
         }
         FillError::Content { index, .. } => format!("contents[{index}]"),
     };
-    Refusal::field(UNSPEAKABLE, field, error.to_string())
+    AppError::field(UNSPEAKABLE, field, error.to_string())
 }
 
 fn rules(
@@ -240,7 +240,7 @@ fn rules(
     application: &Application,
     definition: &Definition,
     has_key: bool,
-) -> Result<Rules, Refusal> {
+) -> Result<Rules, AppError> {
     let zone = match definition.zone.as_deref().filter(|text| !text.is_empty()) {
         Some(name) => parse_zone(name).map_err(|error| bad("zone", error))?,
         None => account.zone,
@@ -262,7 +262,7 @@ fn rules(
     Ok(Rules {
         schedule: schedule(app, definition)?,
         zones,
-        retries: retries.collect::<Result<_, Refusal>>()?,
+        retries: retries.collect::<Result<_, AppError>>()?,
         caps: definition.caps,
         lines: lines(account, application, definition)?,
         has_key,
@@ -275,7 +275,7 @@ fn lines(
     account: &Account,
     application: &Application,
     definition: &Definition,
-) -> Result<Lines, Refusal> {
+) -> Result<Lines, AppError> {
     let named = definition.caller_id_pool.as_deref().filter(|name| !name.is_empty());
     let Some(name) = named else {
         return Ok(Lines {
@@ -294,19 +294,19 @@ fn lines(
     Ok(Lines { numbers: caller_ids(application, &pool.numbers)?, ..pool.clone() })
 }
 
-fn schedule(app: &App, definition: &Definition) -> Result<Schedule, Refusal> {
+fn schedule(app: &App, definition: &Definition) -> Result<Schedule, AppError> {
     let windows = definition.windows.iter().enumerate().map(|(index, text)| {
         let days = text.days.iter().map(|day| {
             let expected = || bad(format!("windows[{index}].days"), "expected mon to sun");
             day.trim().parse::<Weekday>().map_err(|_| expected())
         });
         Ok(Window {
-            days: days.collect::<Result<_, Refusal>>()?,
+            days: days.collect::<Result<_, AppError>>()?,
             from: read::<TimeOfDay>(format!("windows[{index}].from"), &text.from)?,
             to: read::<TimeOfDay>(format!("windows[{index}].to"), &text.to)?,
         })
     });
-    let mut windows: Vec<Window> = windows.collect::<Result<_, Refusal>>()?;
+    let mut windows: Vec<Window> = windows.collect::<Result<_, AppError>>()?;
     if windows.is_empty() {
         let hours = &app.settings().calls.campaign_hours;
         windows.push(Window::daily(hours.from, hours.to));
@@ -319,23 +319,23 @@ fn schedule(app: &App, definition: &Definition) -> Result<Schedule, Refusal> {
         starts_at: definition.starts_at,
         ends_at: definition.ends_at,
         windows,
-        holidays: holidays.collect::<Result<BTreeSet<_>, Refusal>>()?,
+        holidays: holidays.collect::<Result<BTreeSet<_>, AppError>>()?,
     })
 }
 
 /// The caller IDs as they are stored, each of which the application may show.
-fn caller_ids(application: &Application, texts: &[String]) -> Result<Vec<String>, Refusal> {
+fn caller_ids(application: &Application, texts: &[String]) -> Result<Vec<String>, AppError> {
     if texts.is_empty() && !application.caller_ids.iter().any(|id| id.allowed_for_application) {
-        return Err(Refusal::new(NO_CALLER_ID));
+        return Err(AppError::new(NO_CALLER_ID));
     }
     let ids = texts.iter().enumerate().map(|(index, text)| {
         let field = format!("callerIds.numbers[{index}]");
         let number = number(&field, text)?;
         match application.caller_ids.iter().find(|id| id.number == number) {
-            None => Err(Refusal::field(CALLER_ID_NOT_OWNED, field, CALLER_ID_NOT_OWNED.en)),
+            None => Err(AppError::field(CALLER_ID_NOT_OWNED, field, CALLER_ID_NOT_OWNED.en)),
             Some(id) if !id.allowed_for_application => {
                 let code = CALLER_ID_NOT_FOR_APPLICATION;
-                Err(Refusal::field(code, field, code.en))
+                Err(AppError::field(code, field, code.en))
             }
             Some(_) => Ok(number.stored()),
         }

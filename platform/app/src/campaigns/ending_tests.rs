@@ -125,7 +125,7 @@ async fn what_a_deleted_account_left_unfinished_is_cancelled_and_goes_in_the_end
     assert_eq!(expire::run(&world.app).await.unwrap(), 3);
 }
 
-async fn notice(world: &World, to: &str) -> Result<notices::submit::Accepted, Refusal> {
+async fn notice(world: &World, to: &str) -> Result<notices::submit::Accepted, AppError> {
     let body = json!({
         "appid": APPID, "to": to, "contents": [{ "type": "digits", "content": "1" }],
     });

@@ -3,7 +3,7 @@
 use super::{FINISHED_URL, not_found};
 use crate::auth::{Granted, ReadCalls, ScopeKind};
 use crate::callbacks;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_domain::campaign::CampaignContents;
 use yunling_domain::error_code::INTERNAL;
@@ -36,7 +36,7 @@ pub async fn run(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &RequestId,
-) -> Result<CampaignView, Refusal> {
+) -> Result<CampaignView, AppError> {
     view(app, caller, id).await
 }
 
@@ -45,14 +45,14 @@ pub(super) async fn view<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     id: &RequestId,
-) -> Result<CampaignView, Refusal> {
+) -> Result<CampaignView, AppError> {
     let reader = app.store().reader();
     let progress = campaigns::get(reader, caller.account(), id).await?;
     let request = requests::get(reader, caller.account(), id).await?;
     let (Some(progress), Some(request)) = (progress, request) else { return Err(not_found(id)) };
     let contents = serde_json::from_value(request.accepted.spec).map_err(|error| {
         tracing::error!(%error, request = %id, "a stored campaign cannot be read");
-        Refusal::new(INTERNAL)
+        AppError::new(INTERNAL)
     })?;
     let urls = request.accepted.urls;
     let url = |name: &str| urls.get(name).and_then(|url| url.as_str()).map(str::to_owned);

@@ -1,7 +1,7 @@
 //! Campaigns of an account, newest first.
 
 use crate::auth::{Granted, ReadCalls};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_store::campaigns::{self, Progress};
 use yunling_store::{Page, PageRequest};
@@ -15,6 +15,6 @@ pub async fn run(
     caller: &Granted<ReadCalls>,
     parent: Option<&RequestId>,
     page: &PageRequest,
-) -> Result<Page<Progress>, Refusal> {
+) -> Result<Page<Progress>, AppError> {
     Ok(campaigns::list(app.store().reader(), caller.account(), parent, page).await?)
 }

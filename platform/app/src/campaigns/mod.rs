@@ -27,13 +27,13 @@ pub mod upload_list;
 pub use definition::{Definition, ItemText, RetryText, WindowText};
 pub use upload_list::{reset_lost_lists, reset_unfinished_lists};
 
-use crate::Refusal;
+use crate::AppError;
 use yunling_domain::RequestId;
 use yunling_domain::error_code::NOT_FOUND;
 
 /// Under this name a campaign's request keeps where it is told that the campaign is over.
 const FINISHED_URL: &str = "finished";
 
-fn not_found(id: &RequestId) -> Refusal {
-    Refusal::new(NOT_FOUND).with_detail(format!("the account has no campaign {id}"))
+fn not_found(id: &RequestId) -> AppError {
+    AppError::new(NOT_FOUND).with_detail(format!("the account has no campaign {id}"))
 }

@@ -6,7 +6,7 @@ use super::change::first_fire;
 use super::feed::{Known, pool, rules_of};
 use super::{get, not_found};
 use crate::auth::{Granted, ReadCalls};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use yunling_domain::campaign::{Decision, Rule, Rules};
@@ -83,7 +83,7 @@ pub struct Plan {
 ///
 /// # Errors
 /// `NOT_FOUND`, for another account's too.
-pub async fn run(app: &App, caller: &Granted<ReadCalls>, id: &RequestId) -> Result<Plan, Refusal> {
+pub async fn run(app: &App, caller: &Granted<ReadCalls>, id: &RequestId) -> Result<Plan, AppError> {
     let campaign = get::run(app, caller, id).await?.progress.campaign;
     let directory = app.directory();
     let application = directory.application(caller.account(), &campaign.application).cloned();

@@ -7,7 +7,7 @@ use super::get::{CampaignView, view};
 use super::not_found;
 use crate::auth::{Granted, SendNotices};
 use crate::requests::fields::FieldText;
-use crate::{App, Refusal, notices};
+use crate::{App, AppError, notices};
 use yunling_domain::RequestId;
 use yunling_domain::error_code::{CONFLICT, UNKNOWN_APPLICATION};
 use yunling_store::audit::{self, AuditEntry};
@@ -25,7 +25,7 @@ pub async fn run(
     caller: &Granted<SendNotices>,
     id: &RequestId,
     definition: &Definition,
-) -> Result<CampaignView, Refusal> {
+) -> Result<CampaignView, AppError> {
     let (now, stands) = (app.clock().now(), view(app, caller, id).await?);
     let campaign = &stands.progress.campaign;
     if !campaign.state.takes_changes() {
@@ -67,9 +67,9 @@ pub async fn run(
     }
 }
 
-fn not_in(state: CampaignState) -> Refusal {
+fn not_in(state: CampaignState) -> AppError {
     let state = state.as_str();
-    Refusal::new(CONFLICT).with_detail(format!(
+    AppError::new(CONFLICT).with_detail(format!(
         "only a draft and a paused campaign can be changed, and this one is {state}"
     ))
 }
@@ -80,15 +80,15 @@ fn check(
     caller: &Granted<SendNotices>,
     stands: &CampaignView,
     definition: &Definition,
-) -> Result<(Checked, serde_json::Value), Refusal> {
+) -> Result<(Checked, serde_json::Value), AppError> {
     let directory = app.directory();
     let account =
-        directory.account(caller.account()).ok_or_else(|| Refusal::new(UNKNOWN_APPLICATION))?;
+        directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let appid = FieldText::Text(definition.appid.clone());
     let application = notices::submit::application(account, &appid)?;
     let fixed = |field: &str| {
         let detail = "it cannot be changed any more: send it as it is, or make another campaign";
-        Refusal::field(CONFLICT, field, detail)
+        AppError::field(CONFLICT, field, detail)
     };
     if application.id != stands.progress.campaign.application {
         return Err(fixed("appid"));

@@ -20,7 +20,7 @@ async fn redefined(
     world: &World,
     id: &RequestId,
     definition: &Definition,
-) -> Result<CampaignView, Refusal> {
+) -> Result<CampaignView, AppError> {
     redefine::run(&world.app, &world.caller::<SendNotices>(), id, definition).await
 }
 

@@ -2,7 +2,7 @@
 
 use super::{get, not_found};
 use crate::auth::{Granted, ReadCalls};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::campaign::{CallResult, REJECTED_HEADS};
 use yunling_domain::{Micros, RequestId, csv};
 use yunling_store::campaigns::{self, Hour, NumberRow, Outcomes, Progress};
@@ -71,7 +71,7 @@ pub async fn run(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &RequestId,
-) -> Result<Report, Refusal> {
+) -> Result<Report, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
     let progress = get::run(app, caller, id).await?.progress;
     let outcomes = campaigns::outcomes(reader, account, id).await?;
@@ -89,13 +89,13 @@ pub async fn numbers(
     id: &RequestId,
     after: Option<u32>,
     limit: u32,
-) -> Result<Vec<NumberRow>, Refusal> {
+) -> Result<Vec<NumberRow>, AppError> {
     let reader = app.store().reader();
     let rows = campaigns::numbers(reader, caller.account(), id, after, u64::from(limit)).await;
     rows.map_err(|error| named(error, id))
 }
 
-fn named(error: StoreError, id: &RequestId) -> Refusal {
+fn named(error: StoreError, id: &RequestId) -> AppError {
     match error {
         StoreError::NotFound(_) => not_found(id),
         other => other.into(),
@@ -121,7 +121,7 @@ pub async fn numbers_csv(
     caller: &Granted<ReadCalls>,
     id: &RequestId,
     after: Option<u32>,
-) -> Result<Stretch, Refusal> {
+) -> Result<Stretch, AppError> {
     let rows = numbers(app, caller, id, after, MAX_PAGE).await?;
     let mut text = String::new();
     if after.is_none() {
@@ -166,7 +166,7 @@ pub async fn rejected_csv(
     caller: &Granted<ReadCalls>,
     id: &RequestId,
     after: Option<u32>,
-) -> Result<Stretch, Refusal> {
+) -> Result<Stretch, AppError> {
     let reader = app.store().reader();
     let limit = u64::from(MAX_PAGE);
     let rows = campaigns::rejected(reader, caller.account(), id, after, limit).await;

@@ -45,7 +45,7 @@ pub(super) fn list_of(count: u32) -> String {
     format!("number,amount\n{}", rows.collect::<String>())
 }
 
-async fn upload(world: &World, id: &RequestId, file: &[u8]) -> Result<ListCounts, Refusal> {
+async fn upload(world: &World, id: &RequestId, file: &[u8]) -> Result<ListCounts, AppError> {
     Ok(take(world, id, ListKind::Whole, file).await?.now)
 }
 
@@ -54,7 +54,7 @@ pub(super) async fn take(
     id: &RequestId,
     kind: ListKind,
     file: &[u8],
-) -> Result<upload_list::Taken, Refusal> {
+) -> Result<upload_list::Taken, AppError> {
     let caller = world.caller::<SendNotices>();
     let place = world.app.batch_room().enter(caller.account())?;
     upload_list::run(&world.app, &caller, id, kind, file.into(), place).await

@@ -4,7 +4,7 @@ use super::not_found;
 use crate::auth::{Granted, SendNotices};
 use crate::batches::submit::BatchPlace;
 use crate::requests::list_text;
-use crate::{App, Refusal, background};
+use crate::{App, AppError, background};
 use std::sync::Arc;
 use yunling_domain::campaign::{Roster, read_roster};
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, INTERNAL, QUEUE_FULL};
@@ -41,7 +41,7 @@ pub async fn run(
     kind: ListKind,
     file: Arc<[u8]>,
     place: BatchPlace,
-) -> Result<Taken, Refusal> {
+) -> Result<Taken, AppError> {
     app.takes_requests()?;
     let roster = read(app, caller, id, file).await?;
     room_for(app, caller.account(), id, kind, narrow(roster.entries.len())).await?;
@@ -53,7 +53,7 @@ pub async fn run(
     });
     storing.await.unwrap_or_else(|error| {
         tracing::error!(%error, "storing a campaign's list failed");
-        Err(Refusal::new(INTERNAL))
+        Err(AppError::new(INTERNAL))
     })
 }
 
@@ -67,23 +67,23 @@ async fn read(
     caller: &Granted<SendNotices>,
     id: &RequestId,
     file: Arc<[u8]>,
-) -> Result<Roster, Refusal> {
+) -> Result<Roster, AppError> {
     let view = super::get::view(app, caller, id).await?;
     let directory = app.directory();
     let application = directory
         .application(caller.account(), &view.progress.campaign.application)
         .cloned()
-        .ok_or_else(|| Refusal::new(CONFLICT).with_detail("the campaign's application is gone"))?;
+        .ok_or_else(|| AppError::new(CONFLICT).with_detail("the campaign's application is gone"))?;
     let limit = usize::try_from(app.settings().calls.batch_max_numbers).unwrap_or(usize::MAX);
     let reading = background::run(move || {
         let text = list_text::read(&file)?;
         let has_media = |name: &str| application.media.contains_key(name);
         read_roster(&text, &view.contents, has_media, limit)
-            .map_err(|error| Refusal::field(BAD_PARAMETER, "body", error.to_string()))
+            .map_err(|error| AppError::field(BAD_PARAMETER, "body", error.to_string()))
     });
     reading.await.unwrap_or_else(|error| {
         tracing::error!(%error, "reading a campaign's list failed");
-        Err(Refusal::new(INTERNAL))
+        Err(AppError::new(INTERNAL))
     })
 }
 
@@ -93,7 +93,7 @@ async fn room_for(
     id: &RequestId,
     kind: ListKind,
     total: u32,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     let (reader, most) = (app.store().reader(), app.settings().calls.batch_max_waiting);
     let (_, mut waiting) = campaigns::unfinished_of(reader, account).await?;
     if kind == ListKind::Whole {
@@ -105,7 +105,7 @@ async fn room_for(
         let detail = format!(
             "{waiting} numbers of the account's campaigns wait already, and this list has {total}: at most {most} may"
         );
-        return Err(Refusal::new(QUEUE_FULL).with_detail(detail));
+        return Err(AppError::new(QUEUE_FULL).with_detail(detail));
     }
     Ok(())
 }
@@ -116,7 +116,7 @@ async fn store(
     id: &RequestId,
     kind: ListKind,
     roster: Roster,
-) -> Result<Taken, Refusal> {
+) -> Result<Taken, AppError> {
     let (tenant, campaign, node) = (account.clone(), id.clone(), app.settings().node.0);
     let opened = app
         .store()
@@ -142,7 +142,7 @@ async fn not_taken(
     account: &AccountId,
     id: &RequestId,
     kind: ListKind,
-) -> Result<Refusal, Refusal> {
+) -> Result<AppError, AppError> {
     let found = campaigns::get(app.store().reader(), account, id).await?;
     let Some(campaign) = found.map(|found| found.campaign) else { return Ok(not_found(id)) };
     let takes_it = match kind {
@@ -151,7 +151,7 @@ async fn not_taken(
     };
     if campaign.parent.is_none() && campaign.state.takes_changes() && takes_it {
         let detail = "a run is being made of its list: try again in a moment";
-        return Ok(Refusal::new(CONFLICT).with_detail(detail));
+        return Ok(AppError::new(CONFLICT).with_detail(detail));
     }
     let state = campaign.state.as_str();
     let detail = match (&campaign.parent, kind) {
@@ -163,7 +163,7 @@ async fn not_taken(
             format!("a draft or a paused campaign takes more numbers, and this one is {state}")
         }
     };
-    Ok(Refusal::new(CONFLICT).with_detail(detail))
+    Ok(AppError::new(CONFLICT).with_detail(detail))
 }
 
 /// Drops what is not of the list, in turns.

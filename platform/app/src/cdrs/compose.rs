@@ -17,14 +17,14 @@ use yunling_store::{RequestKind, StoreError, campaigns, clicks, requests};
 
 /// How much of a record its reader may see.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Sight {
+pub(crate) struct Visibility {
     /// Numbers of masked conversations whole.
     pub(crate) numbers: bool,
     /// Links to recordings.
     pub(crate) recordings: bool,
 }
 
-impl Sight {
+impl Visibility {
     /// Of whoever reads.
     pub(crate) fn of(caller: &Granted<ReadCalls>) -> Self {
         Self::of_scopes(caller.scopes())
@@ -63,7 +63,7 @@ struct Around {
 pub(crate) async fn compose(
     app: &App,
     account: &AccountId,
-    sight: Sight,
+    sight: Visibility,
     rows: &[Cdr],
 ) -> Result<Vec<CdrObject>, StoreError> {
     let around = look_around(app, account, sight, rows).await?;
@@ -149,7 +149,7 @@ pub(crate) fn leg_facts<'a>(leg: &'a Cdr, from: &'a str, to: &'a str) -> CdrLegF
 async fn look_around(
     app: &App,
     account: &AccountId,
-    sight: Sight,
+    sight: Visibility,
     rows: &[Cdr],
 ) -> Result<Around, StoreError> {
     let reader = app.store().reader();

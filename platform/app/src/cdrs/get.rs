@@ -1,9 +1,9 @@
 //! One call detail record, by its conversation or by any of its calls.
 
-use super::compose::Sight;
+use super::compose::Visibility;
 use crate::auth::{Granted, ReadCalls};
 use crate::cdrs;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::cdr::CdrObject;
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_domain::{AccountId, CallId, ConversationId};
@@ -14,10 +14,10 @@ use yunling_store::calls::{self, Cdr};
 ///
 /// # Errors
 /// `NOT_FOUND`: none of the account's, or not over yet.
-pub async fn get(app: &App, caller: &Granted<ReadCalls>, id: &str) -> Result<CdrObject, Refusal> {
+pub async fn get(app: &App, caller: &Granted<ReadCalls>, id: &str) -> Result<CdrObject, AppError> {
     let account = caller.account();
     let row = find(app, account, id).await?.ok_or_else(|| unknown(id))?;
-    let composed = cdrs::compose(app, account, Sight::of(caller), &[row]).await?;
+    let composed = cdrs::compose(app, account, Visibility::of(caller), &[row]).await?;
     composed.into_iter().next().ok_or_else(|| unknown(id))
 }
 
@@ -39,6 +39,6 @@ pub(crate) async fn find(
     Ok(legs.into_iter().min_by_key(|leg| leg.leg))
 }
 
-pub(crate) fn unknown(id: &str) -> Refusal {
-    Refusal::new(NOT_FOUND).with_detail(format!("the account has no call record {id}"))
+pub(crate) fn unknown(id: &str) -> AppError {
+    AppError::new(NOT_FOUND).with_detail(format!("the account has no call record {id}"))
 }

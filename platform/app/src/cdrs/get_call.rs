@@ -2,7 +2,7 @@
 
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{CallId, ConversationId};
@@ -27,7 +27,7 @@ pub async fn get_call(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &CallId,
-) -> Result<CallView, Refusal> {
+) -> Result<CallView, AppError> {
     let reader = app.store().reader();
     // In this order: a call that ends between both reads has its record in the second one.
     let attempt = attempts::of_call(reader, caller.account(), id).await?;
@@ -40,7 +40,7 @@ pub async fn get_call(
             number_privacy::of_attempt(app, caller, &mut attempt).await?;
             Ok(CallView::Live(Box::new(attempt)))
         }
-        None => Err(Refusal::new(NOT_FOUND).with_detail(format!("the account has no call {id}"))),
+        None => Err(AppError::new(NOT_FOUND).with_detail(format!("the account has no call {id}"))),
     }
 }
 
@@ -52,10 +52,10 @@ pub async fn story(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &ConversationId,
-) -> Result<Vec<ConversationEvent>, Refusal> {
+) -> Result<Vec<ConversationEvent>, AppError> {
     let found = conversations::get(app.store().reader(), caller.account(), id).await?;
     let conversation = found.ok_or_else(|| {
-        Refusal::new(NOT_FOUND)
+        AppError::new(NOT_FOUND)
             .with_detail(format!("the account has no conversation {id} that is over"))
     })?;
     let mut events: Vec<ConversationEvent> = conversation.story.unpack()?;

@@ -2,7 +2,7 @@
 
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_store::calls::{self, CallFilter, Cdr};
 use yunling_store::{Page, PageRequest};
 
@@ -15,7 +15,7 @@ pub async fn list_calls(
     caller: &Granted<ReadCalls>,
     filter: &CallFilter,
     page: &PageRequest,
-) -> Result<Page<Cdr>, Refusal> {
+) -> Result<Page<Cdr>, AppError> {
     let filter = CallFilter { masked_numbers: !number_privacy::sees_all(caller), ..filter.clone() };
     let mut found = calls::list(app.store().reader(), caller.account(), &filter, page).await?;
     number_privacy::of_records(app, caller, &mut found.rows).await?;

@@ -1,12 +1,12 @@
 //! Pushes call detail records again, through the one delivery of callbacks: one as it was sent, or
 //! up to 500 in a callback. Ranges are exports of the format `push`.
 
-use super::compose::Sight;
+use super::compose::Visibility;
 use super::exports::{MAX_RECORDS, batch, by_application, push_url};
 use crate::auth::{Granted, ResendDeliveries};
 use crate::cdrs;
 use crate::requests::idempotency::{Idempotency, Once, Repeatable};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use std::collections::BTreeSet;
 use yunling_domain::error_code::{BAD_PARAMETER, MISSING_PARAMETER, NO_CDR_URL};
@@ -31,7 +31,7 @@ pub async fn one(
     app: &App,
     caller: &Granted<ResendDeliveries>,
     id: &str,
-) -> Result<Pushed, Refusal> {
+) -> Result<Pushed, AppError> {
     let account = caller.account();
     let row = cdrs::get::find(app, account, id).await?.ok_or_else(|| cdrs::get::unknown(id))?;
     let sent = sent_as(&row);
@@ -71,17 +71,17 @@ pub async fn these(
     caller: &Granted<ResendDeliveries>,
     ids: &[String],
     idempotency: Option<Idempotency>,
-) -> Result<Once<Pushed>, Refusal> {
+) -> Result<Once<Pushed>, AppError> {
     let repeatable = Repeatable::new(app, caller, ROUTE, idempotency);
     if let Some(earlier) = repeatable.earlier().await? {
         return Ok(earlier);
     }
     if ids.is_empty() {
-        return Err(Refusal::field(MISSING_PARAMETER, "ids", "expected at least one record"));
+        return Err(AppError::field(MISSING_PARAMETER, "ids", "expected at least one record"));
     }
     if ids.len() > MAX_RECORDS {
         let detail = format!("expected at most {MAX_RECORDS} records, found {}", ids.len());
-        return Err(Refusal::field(BAD_PARAMETER, "ids", detail));
+        return Err(AppError::field(BAD_PARAMETER, "ids", detail));
     }
     let (mut found, mut known) = (Vec::new(), BTreeSet::new());
     for id in ids {
@@ -110,9 +110,9 @@ async fn rows(
     caller: &Granted<ResendDeliveries>,
     rows: Vec<Cdr>,
     repeatable: Repeatable,
-) -> Result<Once<Pushed>, Refusal> {
+) -> Result<Once<Pushed>, AppError> {
     let (account, now) = (caller.account().clone(), app.clock().now());
-    let records = cdrs::compose(app, &account, Sight::CALLBACK, &rows).await?;
+    let records = cdrs::compose(app, &account, Visibility::CALLBACK, &rows).await?;
     let mut callbacks: Vec<NewDelivery> = Vec::new();
     for (application, records) in by_application(&records) {
         let url = address(app, &account, &application)?;
@@ -135,9 +135,13 @@ async fn rows(
     Ok(pushed)
 }
 
-fn address(app: &App, account: &AccountId, application: &ApplicationId) -> Result<String, Refusal> {
+fn address(
+    app: &App,
+    account: &AccountId,
+    application: &ApplicationId,
+) -> Result<String, AppError> {
     push_url(app, account, application).ok_or_else(|| {
-        Refusal::new(NO_CDR_URL).with_detail(format!("the application is {application}"))
+        AppError::new(NO_CDR_URL).with_detail(format!("the application is {application}"))
     })
 }
 

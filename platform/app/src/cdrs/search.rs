@@ -1,8 +1,8 @@
 //! Call detail records of an account, one a conversation, newest first.
 
-use super::compose::Sight;
+use super::compose::Visibility;
 use crate::auth::{Granted, ReadCalls};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::cdr::CdrObject;
 use yunling_domain::error_code::BAD_PARAMETER;
 use yunling_domain::{AccountId, Micros};
@@ -33,15 +33,15 @@ pub async fn search(
     filter: &CdrFilter,
     page: &PageRequest,
     skip: Option<u64>,
-) -> Result<CdrPage, Refusal> {
+) -> Result<CdrPage, AppError> {
     if skip > Some(SCANNED_ROWS) {
         let expected = format!(
             "expected a page that ends within the first {SCANNED_ROWS} records; \
              nextCursor leads on to any depth"
         );
-        return Err(Refusal::field(BAD_PARAMETER, "pageNo", expected));
+        return Err(AppError::field(BAD_PARAMETER, "pageNo", expected));
     }
-    let sight = Sight::of(caller);
+    let sight = Visibility::of(caller);
     let filter = CdrFilter { masked_numbers: !sight.numbers, ..filter.clone() };
     let account = caller.account();
     let found = match skip {

@@ -5,7 +5,7 @@ use crate::auth::{Dial, Granted};
 use crate::conversations::find;
 use crate::ports::NotAdded;
 use crate::requests::click_spec::AdditionSpec;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::conversation::AddRefusal;
 use yunling_domain::error_code::{
     ALREADY_THREE, CONVERSATION_ENDED, NOT_BRIDGED, UNKNOWN_APPLICATION,
@@ -17,7 +17,7 @@ use yunling_store::talks;
 /// call. The answer does not wait for the phone.
 ///
 /// # Errors
-/// [`Refusal`]: what is wrong with the request; `NOT_BRIDGED`, `ALREADY_THREE`,
+/// [`AppError`]: what is wrong with the request; `NOT_BRIDGED`, `ALREADY_THREE`,
 /// `CONVERSATION_ENDED`; a limit; `CONVERSATION_ELSEWHERE`.
 pub async fn add_party(
     app: &App,
@@ -25,16 +25,16 @@ pub async fn add_party(
     application: &ApplicationId,
     conversation: &ConversationId,
     request: &ClickRequest,
-) -> Result<CallId, Refusal> {
+) -> Result<CallId, AppError> {
     let account = caller.account();
     let click = find::find(app, account, application, conversation, None).await?;
     let directory = app.directory();
     let application = directory
         .application(account, application)
-        .ok_or_else(|| Refusal::new(UNKNOWN_APPLICATION))?;
+        .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let checked = validate::addition(request, application)?;
     if talks::get(app.store().reader(), account, conversation).await?.is_some() {
-        return Err(Refusal::new(CONVERSATION_ENDED));
+        return Err(AppError::new(CONVERSATION_ENDED));
     }
     find::is_steered_here(app, &click).await?;
     let (callee, _) = gate::ask(
@@ -51,7 +51,7 @@ pub async fn add_party(
         record: checked.record,
         timeout_s: checked.timeout_s,
     };
-    let Some(talks) = app.talks() else { return Err(Refusal::new(NOT_BRIDGED)) };
+    let Some(talks) = app.conversations() else { return Err(AppError::new(NOT_BRIDGED)) };
     let turns = gate::Turns::begin(app);
     loop {
         match talks.add(account, conversation, addition.clone()).await {
@@ -61,12 +61,12 @@ pub async fn add_party(
     }
 }
 
-fn refused(refusal: NotAdded) -> Refusal {
+fn refused(refusal: NotAdded) -> AppError {
     match refusal {
         // It has not begun yet.
-        NotAdded::Unknown | NotAdded::Refused(AddRefusal::NotBridged) => Refusal::new(NOT_BRIDGED),
-        NotAdded::Refused(AddRefusal::AlreadyThree) => Refusal::new(ALREADY_THREE),
-        NotAdded::Refused(AddRefusal::Ended) => Refusal::new(CONVERSATION_ENDED),
+        NotAdded::Unknown | NotAdded::Refused(AddRefusal::NotBridged) => AppError::new(NOT_BRIDGED),
+        NotAdded::Refused(AddRefusal::AlreadyThree) => AppError::new(ALREADY_THREE),
+        NotAdded::Refused(AddRefusal::Ended) => AppError::new(CONVERSATION_ENDED),
         NotAdded::Busy(busy) => gate::busy(busy),
     }
 }

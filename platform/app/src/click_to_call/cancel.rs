@@ -3,7 +3,7 @@
 
 use crate::auth::{Dial, Granted, Page};
 use crate::conversations::find;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::{ApplicationId, ConversationId};
 use yunling_store::clicks::Click;
 use yunling_store::{Lane, StoreError, attempts, talks};
@@ -20,10 +20,11 @@ pub async fn cancel(
     application: &ApplicationId,
     conversation: &ConversationId,
     page: Option<&Page>,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     let account = caller.account();
     let click = find::find(app, account, application, conversation, page).await?;
-    let runs_here = app.talks().filter(|talks| talks.phase(account, conversation).is_some());
+    let runs_here =
+        app.conversations().filter(|talks| talks.phase(account, conversation).is_some());
     if let Some(talks) = runs_here {
         talks.cancel(account, conversation);
         // Should this node put its row back undialled, whoever claims it next obeys the row.
@@ -35,7 +36,7 @@ pub async fn cancel(
     }
     mark(app, &click).await?;
     // Claimed here already, it ends without another look at its row.
-    if let Some(talks) = app.talks() {
+    if let Some(talks) = app.conversations() {
         talks.cancel(account, conversation);
     }
     app.poke().dispatcher();

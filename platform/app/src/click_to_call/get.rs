@@ -3,9 +3,9 @@
 use crate::auth::{Granted, Page, ReadCalls, Scope};
 use crate::compliance::number_privacy;
 use crate::conversations::find;
-use crate::ports::{TalkLeg, TalkState};
+use crate::ports::{LiveConversation, LiveLeg};
 use crate::recordings::RecordingFacts;
-use crate::{App, Refusal, recordings};
+use crate::{App, AppError, recordings};
 use yunling_domain::conversation::CallStatus;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ApplicationId, CallId, ConversationId, Micros};
@@ -30,7 +30,7 @@ pub struct TalkView {
     pub click: Click,
     /// The request behind it.
     pub request: Request,
-    /// `waiting`, a phase's name ([`crate::ports::TalkPhase::name`]), `under_way` or `ended`.
+    /// `waiting`, a phase's name ([`crate::ports::ConversationPhase::name`]), `under_way` or `ended`.
     pub state: &'static str,
     /// Its legs in the order in which they were dialled.
     pub legs: Vec<LegView>,
@@ -79,7 +79,7 @@ pub async fn get(
     application: &ApplicationId,
     conversation: &ConversationId,
     page: Option<&Page>,
-) -> Result<TalkView, Refusal> {
+) -> Result<TalkView, AppError> {
     let account = caller.account();
     let click = find::find(app, account, application, conversation, page).await?;
     let reader = app.store().reader();
@@ -88,7 +88,7 @@ pub async fn get(
         .await?
         .ok_or(StoreError::NotFound("request"))?;
     // Memory first, then the rows: one that ends meanwhile is in either.
-    let live = app.talks().and_then(|talks| talks.state(account, conversation));
+    let live = app.conversations().and_then(|talks| talks.state(account, conversation));
     let ending = match live {
         Some(_) => None,
         None => talks::get(reader, account, conversation).await?,
@@ -105,7 +105,7 @@ pub async fn get(
             let attempts = attempts::of_request(reader, account, &click.request).await?;
             let begun = attempts.iter().any(|attempt| attempt.invited_at.is_some());
             // It may have begun here between the two looks.
-            let live = app.talks().filter(|_| begun);
+            let live = app.conversations().filter(|_| begun);
             match live.and_then(|talks| talks.state(account, conversation)) {
                 Some(live) => (live.phase.name(), of_live(&live), live.events),
                 None if begun => (UNDER_WAY, of_attempts(&attempts), Vec::new()),
@@ -129,8 +129,8 @@ pub async fn get(
     Ok(TalkView { click, request, state, legs, ending, recording, events })
 }
 
-fn of_live(live: &TalkState) -> Vec<LegView> {
-    let view = |leg: &TalkLeg| LegView {
+fn of_live(live: &LiveConversation) -> Vec<LegView> {
+    let view = |leg: &LiveLeg| LegView {
         seq: leg.party.0.into(),
         call: leg.call.clone(),
         line: leg.line.clone(),

@@ -5,7 +5,7 @@ use crate::auth;
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
 use crate::requests::click_spec::ClickSpec;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::collections::HashMap;
 use yunling_domain::error_code::UNKNOWN_APPLICATION;
 use yunling_domain::{ApplicationId, ConversationId, RequestId};
@@ -43,10 +43,10 @@ pub async fn list(
     filter: ClickFilter,
     visitor: Option<&auth::Page>,
     page: &PageRequest,
-) -> Result<Page<TalkSummary>, Refusal> {
+) -> Result<Page<TalkSummary>, AppError> {
     let account = caller.account();
     if app.directory().application(account, application).is_none() {
-        return Err(Refusal::new(UNKNOWN_APPLICATION));
+        return Err(AppError::new(UNKNOWN_APPLICATION));
     }
     let subject = visitor.map(|page| page.subject.clone());
     let filter = ClickFilter { subject: subject.or(filter.subject), ..filter };
@@ -57,7 +57,8 @@ pub async fn list(
     let request_ids: Vec<RequestId> =
         found.rows.iter().map(|click| click.request.clone()).collect();
     // Memory first, then the rows: one that ends meanwhile is in either.
-    let phase = |id: &ConversationId| app.talks().and_then(|talks| talks.phase(account, id));
+    let phase =
+        |id: &ConversationId| app.conversations().and_then(|talks| talks.phase(account, id));
     let live: HashMap<_, _> =
         conversations.iter().filter_map(|id| Some((id, phase(id)?))).collect();
     let endings = talks::these(reader, account, &conversations).await?;

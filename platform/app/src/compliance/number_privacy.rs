@@ -2,7 +2,7 @@
 //! `numbers:read` sees `138****0001`. The rows keep them whole.
 
 use crate::auth::{Granted, ReadCalls, Scope};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::collections::BTreeSet;
 use yunling_domain::conversation::Party;
 use yunling_domain::event::{ConversationEvent, EventBody};
@@ -94,10 +94,10 @@ pub(crate) async fn refuse_if_masked(
     app: &App,
     caller: &Granted<ReadCalls>,
     conversation: &ConversationId,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     if is_masked(app, caller, conversation).await? {
         let detail = "its numbers are masked: the API key has no scope numbers:read";
-        return Err(Refusal::new(yunling_domain::error_code::SCOPE_MISSING).with_detail(detail));
+        return Err(AppError::new(yunling_domain::error_code::SCOPE_MISSING).with_detail(detail));
     }
     Ok(())
 }

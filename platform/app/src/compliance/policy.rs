@@ -2,7 +2,7 @@
 
 use crate::auth::{Granted, ReadSettings};
 use crate::config::settings::CampaignHours;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::{Value, json};
 use yunling_domain::error_code::NOT_FOUND;
 
@@ -32,9 +32,9 @@ pub struct PolicyRule {
 ///
 /// # Errors
 /// `NOT_FOUND`: the account was deleted just now.
-pub fn get_policy(app: &App, caller: &Granted<ReadSettings>) -> Result<Vec<PolicyRule>, Refusal> {
+pub fn get_policy(app: &App, caller: &Granted<ReadSettings>) -> Result<Vec<PolicyRule>, AppError> {
     let directory = app.directory();
-    let account = directory.account(caller.account()).ok_or_else(|| Refusal::new(NOT_FOUND))?;
+    let account = directory.account(caller.account()).ok_or_else(|| AppError::new(NOT_FOUND))?;
     let settings = app.settings();
     let calls = &settings.calls;
     let own = |name, value: Option<u32>| PolicyRule {

@@ -1,7 +1,7 @@
 //! How many resources of a kind an account may create itself.
 
 use super::documents::ResourceKind;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::CONFLICT;
 use yunling_store::resources;
 
@@ -13,14 +13,14 @@ pub(crate) const MOST_OF_A_KIND: u64 = 1_000;
 ///
 /// # Errors
 /// `CONFLICT`.
-pub(crate) async fn has_room(app: &App, kind: ResourceKind, account: &str) -> Result<(), Refusal> {
+pub(crate) async fn has_room(app: &App, kind: ResourceKind, account: &str) -> Result<(), AppError> {
     let there = resources::count(app.store().reader(), kind.as_str(), account).await?;
     if there < MOST_OF_A_KIND { Ok(()) } else { Err(full(kind.list(), MOST_OF_A_KIND)) }
 }
 
 /// What an account is told that has `most` of something.
-pub(crate) fn full(what: &str, most: u64) -> Refusal {
-    Refusal::new(CONFLICT).with_detail(format!(
+pub(crate) fn full(what: &str, most: u64) -> AppError {
+    AppError::new(CONFLICT).with_detail(format!(
         "the account has {most} {what}, the most that it can make itself: delete one first, or ask the platform's operator"
     ))
 }

@@ -1,7 +1,7 @@
 //! How many follow the conversations of each account: every stream has a seat, and gives it back when
 //! it is dropped.
 
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -30,7 +30,7 @@ pub(crate) fn take(
     app: &App,
     account: &AccountId,
     conversation: &ConversationId,
-) -> Result<Seat, Refusal> {
+) -> Result<Seat, AppError> {
     let limits = app.settings().http.event_streams;
     let streams = app.event_streams().clone();
     let mut open = streams.0.lock();
@@ -44,7 +44,7 @@ pub(crate) fn take(
         if count >= limit {
             let detail =
                 format!("the {whose} has {count} event streams open, and may have {limit}");
-            return Err(Refusal::new(TOO_MANY_STREAMS).with_detail(detail));
+            return Err(AppError::new(TOO_MANY_STREAMS).with_detail(detail));
         }
     }
     *open.entry(account.clone()).or_default().entry(conversation.clone()).or_default() += 1;

@@ -2,7 +2,7 @@
 //! a browser token only what its subject has made. Everything else does not exist.
 
 use crate::auth::Page;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::{CONVERSATION_ELSEWHERE, NOT_FOUND, UNKNOWN_APPLICATION};
 use yunling_domain::{AccountId, ApplicationId, ConversationId};
 use yunling_store::attempts::{self, AttemptState};
@@ -18,9 +18,9 @@ pub(crate) async fn find(
     application: &ApplicationId,
     conversation: &ConversationId,
     page: Option<&Page>,
-) -> Result<Click, Refusal> {
+) -> Result<Click, AppError> {
     if app.directory().application(account, application).is_none() {
-        return Err(Refusal::new(UNKNOWN_APPLICATION));
+        return Err(AppError::new(UNKNOWN_APPLICATION));
     }
     let found = clicks::get(app.store().reader(), account, conversation).await?;
     found
@@ -30,7 +30,7 @@ pub(crate) async fn find(
         })
         .ok_or_else(|| {
             let detail = format!("the application has no conversation {conversation}");
-            Refusal::field(NOT_FOUND, "conversationSid", detail)
+            AppError::field(NOT_FOUND, "conversationSid", detail)
         })
 }
 
@@ -39,12 +39,12 @@ pub(crate) async fn find(
 ///
 /// # Errors
 /// `CONVERSATION_ELSEWHERE`.
-pub(crate) async fn is_steered_here(app: &App, click: &Click) -> Result<(), Refusal> {
+pub(crate) async fn is_steered_here(app: &App, click: &Click) -> Result<(), AppError> {
     let elsewhere = |node: &str| {
         let detail = format!("the conversation runs on node {node}");
-        Refusal::new(CONVERSATION_ELSEWHERE).with_detail(detail)
+        AppError::new(CONVERSATION_ELSEWHERE).with_detail(detail)
     };
-    let Some(talks) = app.talks() else {
+    let Some(talks) = app.conversations() else {
         return Err(elsewhere("that makes calls; this one makes none"));
     };
     if talks.phase(&click.account, &click.conversation).is_some() {

@@ -8,7 +8,7 @@ use super::timeline;
 use crate::accounts::sign_in;
 use crate::auth::{Granted, Page, ReadCalls};
 use crate::compliance::number_privacy;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::collections::VecDeque;
 use std::time::Duration;
 use tokio::sync::broadcast::Receiver;
@@ -88,7 +88,7 @@ pub async fn follow(
     caller: Granted<ReadCalls>,
     conversation: ConversationId,
     page: Option<Page>,
-) -> Result<Option<Following>, Refusal> {
+) -> Result<Option<Following>, AppError> {
     let seat = event_streams::take(app, caller.account(), &conversation)?;
     let expires = page.as_ref().map(|page| {
         let left_ms = page.expires_at.ms_since(app.clock().now());
@@ -127,9 +127,9 @@ pub async fn of_click(
     application: &ApplicationId,
     conversation: ConversationId,
     page: Option<Page>,
-) -> Result<Following, Refusal> {
+) -> Result<Following, AppError> {
     find::find(app, caller.account(), application, &conversation, page.as_ref()).await?;
-    crate::follow(app, caller, conversation, page).await?.ok_or_else(|| Refusal::new(NOT_FOUND))
+    crate::follow(app, caller, conversation, page).await?.ok_or_else(|| AppError::new(NOT_FOUND))
 }
 
 impl Following {

@@ -4,7 +4,7 @@
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
 use crate::config::settings::Keep;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::ConversationId;
 use yunling_domain::error_code::{NOT_FOUND, SIP_TRACE_NOT_KEPT};
 use yunling_domain::sip_trace::{SipTrace, tenant};
@@ -30,7 +30,7 @@ pub async fn get_sip(
     caller: &Granted<ReadCalls>,
     id: &ConversationId,
     viewer: Viewer,
-) -> Result<SipTrace, Refusal> {
+) -> Result<SipTrace, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
     if viewer == Viewer::Tenant {
         number_privacy::refuse_if_masked(app, caller, id).await?;
@@ -49,16 +49,16 @@ pub async fn get_sip(
         });
     }
     match conversations::get(reader, account, id).await? {
-        Some(_) => Err(Refusal::new(SIP_TRACE_NOT_KEPT).with_detail(why_not(app))),
-        None if runs => Err(Refusal::new(SIP_TRACE_NOT_KEPT)
+        Some(_) => Err(AppError::new(SIP_TRACE_NOT_KEPT).with_detail(why_not(app))),
+        None if runs => Err(AppError::new(SIP_TRACE_NOT_KEPT)
             .with_detail("the conversation is under way, and nothing of it was sent yet")),
         None if !app.sip_traces().rule().gathers() => {
-            Err(Refusal::new(NOT_FOUND).with_detail(format!(
+            Err(AppError::new(NOT_FOUND).with_detail(format!(
                 "the account has no conversation {id} that is over; of one under way {}",
                 why_not(app)
             )))
         }
-        None => Err(Refusal::new(NOT_FOUND).with_detail(format!(
+        None => Err(AppError::new(NOT_FOUND).with_detail(format!(
             "the account has no conversation {id} that is over or under way on this node"
         ))),
     }
@@ -72,7 +72,7 @@ pub async fn is_kept(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &ConversationId,
-) -> Result<bool, Refusal> {
+) -> Result<bool, AppError> {
     Ok(sip_traces::is_kept(app.store().reader(), caller.account(), id).await?)
 }
 

@@ -60,11 +60,11 @@ where
         node: app.settings().node.0.to_string(),
         started_at: app.clock().now(),
     };
-    app.job_desk().under_way.lock().insert(run.id.clone());
+    app.running_jobs().under_way.lock().insert(run.id.clone());
     let app = app.clone();
     let noted = tokio::spawn(async move {
         let outcome = attempt_noted(&app, &run, doing).await;
-        app.job_desk().under_way.lock().remove(&run.id);
+        app.running_jobs().under_way.lock().remove(&run.id);
         outcome
     });
     // The work has a task of its own within: what panicked here is the taking of notes.

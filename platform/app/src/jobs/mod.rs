@@ -23,7 +23,7 @@ pub const EXPORTS_QUEUE: &str = "exports";
 
 /// What this process has begun.
 #[derive(Default)]
-pub(crate) struct JobDesk {
+pub(crate) struct RunningJobs {
     /// A few at a time.
     under_way: Mutex<HashSet<String>>,
 }

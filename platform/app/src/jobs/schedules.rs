@@ -1,6 +1,6 @@
 //! What accounts have come again by cron schedules. For the operator.
 
-use crate::{App, Operator, Refusal};
+use crate::{App, AppError, Operator};
 use yunling_store::jobs::{CronSchedule, cron_schedules};
 use yunling_store::{Cursor, Page, PageRequest};
 
@@ -12,7 +12,7 @@ pub async fn list(
     app: &App,
     _operator: &Operator,
     page: &PageRequest,
-) -> Result<Page<CronSchedule>, Refusal> {
+) -> Result<Page<CronSchedule>, AppError> {
     let after = page.after.as_ref().map(|cursor| (cursor.at, cursor.id.as_str()));
     let limit = page.limit.max(1);
     let mut rows = cron_schedules(app.store().reader(), after, u64::from(limit) + 1).await?;

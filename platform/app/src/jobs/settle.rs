@@ -28,7 +28,7 @@ pub async fn settle_lost(app: &App) -> Result<usize, StoreError> {
     let (reader, now) = (app.store().reader(), app.clock().now());
     let node = app.settings().node.0.to_string();
     let mut forgotten = jobs::of_node(reader, &node).await?;
-    let under_way = app.job_desk().under_way.lock().clone();
+    let under_way = app.running_jobs().under_way.lock().clone();
     forgotten
         .retain(|run| !under_way.contains(&run.id) && now.ms_since(run.started_at) > SETTLED_MS);
     put_down(app, forgotten.into_iter().map(|run| run.id).collect()).await?;
@@ -42,7 +42,7 @@ pub async fn settle_lost(app: &App) -> Result<usize, StoreError> {
 /// # Errors
 /// The database cannot be written.
 pub async fn leave(app: &App) -> Result<(), StoreError> {
-    let dropped: Vec<String> = app.job_desk().under_way.lock().drain().collect();
+    let dropped: Vec<String> = app.running_jobs().under_way.lock().drain().collect();
     put_down(app, dropped).await
 }
 

@@ -27,12 +27,12 @@ const LOOK: Duration = Duration::from_secs(5);
 
 /// Who sends letters here.
 #[derive(Default)]
-pub(crate) struct MailDesk {
+pub(crate) struct MailOutbox {
     mailer: OnceLock<Arc<dyn Mailer>>,
     posted: Notify,
 }
 
-impl MailDesk {
+impl MailOutbox {
     pub(crate) fn send_by(&self, mailer: Arc<dyn Mailer>) {
         // A process has one mail server.
         let _ = self.mailer.set(mailer);
@@ -64,20 +64,20 @@ pub(crate) async fn post(app: &App, letter: &Letter, until: Micros) {
         .write(Lane::Live, move |tx| Box::pin(async move { letters::insert(tx, &row).await }))
         .await;
     match stored {
-        Ok(()) => app.mail_desk().posted.notify_one(),
+        Ok(()) => app.mail_outbox().posted.notify_one(),
         Err(error) => tracing::error!(to = %letter.to, %error, "a mail is not sent"),
     }
 }
 
 /// Sends what waits, for as long as the node lives. Ends at once where no mail is set up.
 pub async fn keep(app: App) {
-    let Some(mailer) = app.mail_desk().mailer.get().cloned() else { return };
+    let Some(mailer) = app.mail_outbox().mailer.get().cloned() else { return };
     loop {
         if let Err(error) = send_due(&app, &mailer).await {
             tracing::warn!(%error, "mail waits for the database");
         }
         // Whether one was posted or it is time to look: the rows tell.
-        let _ = tokio::time::timeout(LOOK, app.mail_desk().posted.notified()).await;
+        let _ = tokio::time::timeout(LOOK, app.mail_outbox().posted.notified()).await;
     }
 }
 

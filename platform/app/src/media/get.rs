@@ -3,7 +3,7 @@
 use super::import::MediaReport;
 use crate::auth::{Granted, ReadMedia, ScopeKind};
 use crate::config::documents::{MediaDoc, ResourceKind};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::collections::HashMap;
 use yunling_domain::error_code::{NOT_FOUND, UNKNOWN_APPLICATION};
 use yunling_domain::{ApplicationId, Micros};
@@ -42,7 +42,7 @@ pub async fn get(
     caller: &Granted<ReadMedia>,
     application: &ApplicationId,
     name: &str,
-) -> Result<MediaView, Refusal> {
+) -> Result<MediaView, AppError> {
     let (row, doc) = stored(app, caller, application, name).await?;
     let facts = media_blobs::facts(app.store().reader(), vec![doc.stored_name()]).await?;
     Ok(MediaView::of(application, row, doc, &facts))
@@ -57,7 +57,7 @@ pub(crate) async fn blob(
     caller: &Granted<ReadMedia>,
     application: &ApplicationId,
     name: &str,
-) -> Result<MediaBlob, Refusal> {
+) -> Result<MediaBlob, AppError> {
     let (_, doc) = stored(app, caller, application, name).await?;
     media_blobs::get(app.store().reader(), &doc.stored_name()).await?.ok_or_else(not_found)
 }
@@ -68,7 +68,7 @@ pub(crate) async fn stored<S: ScopeKind>(
     caller: &Granted<S>,
     application: &ApplicationId,
     name: &str,
-) -> Result<(Resource, MediaDoc), Refusal> {
+) -> Result<(Resource, MediaDoc), AppError> {
     known_application(app, caller, application)?;
     let key = key(application, name);
     let account = caller.account().as_str();
@@ -97,15 +97,15 @@ pub(crate) fn known_application<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     application: &ApplicationId,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     match app.directory().application(caller.account(), application) {
         Some(_) => Ok(()),
-        None => Err(Refusal::new(UNKNOWN_APPLICATION)),
+        None => Err(AppError::new(UNKNOWN_APPLICATION)),
     }
 }
 
-fn not_found() -> Refusal {
-    Refusal::new(NOT_FOUND).with_detail("the application's media library has no file of this name")
+fn not_found() -> AppError {
+    AppError::new(NOT_FOUND).with_detail("the application's media library has no file of this name")
 }
 
 impl MediaView {

@@ -1,7 +1,7 @@
 //! Recordings on their way in: decoded, measured and encoded apart from the threads that serve calls.
 //! The one way for all of them, uploads and documents.
 
-use crate::{App, Refusal, background};
+use crate::{App, AppError, background};
 use aws_lc_rs::digest::{Context, SHA256};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -42,9 +42,9 @@ impl ImportRoom {
     ///
     /// # Errors
     /// `OVERLOADED` with a time to try again, where every place is taken.
-    pub fn enter(&self) -> Result<Place, Refusal> {
+    pub fn enter(&self) -> Result<Place, AppError> {
         Arc::clone(&self.held).try_acquire_owned().map(Place).map_err(|_| {
-            Refusal::new(OVERLOADED)
+            AppError::new(OVERLOADED)
                 .with_detail(format!("{MOST_HELD} uploads are being taken in already"))
                 .retry_after(RETRY_S)
         })
@@ -123,7 +123,7 @@ pub(crate) enum ImportError {
     Ours,
 }
 
-impl From<ImportError> for Refusal {
+impl From<ImportError> for AppError {
     fn from(error: ImportError) -> Self {
         use yunling_domain::error_code::{BODY_TOO_LARGE, MEDIA_UNUSABLE};
         let code = match &error {

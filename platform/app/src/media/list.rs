@@ -4,7 +4,7 @@ use super::get::MediaView;
 use crate::auth::{Granted, ReadMedia};
 use crate::config::documents::ResourceKind;
 use crate::media;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::ops::Bound;
 use yunling_domain::error_code::UNKNOWN_APPLICATION;
 use yunling_domain::{ApplicationId, Micros};
@@ -20,11 +20,11 @@ pub async fn list(
     caller: &Granted<ReadMedia>,
     application: &ApplicationId,
     page: &PageRequest,
-) -> Result<Page<MediaView>, Refusal> {
+) -> Result<Page<MediaView>, AppError> {
     let directory = app.directory();
     let library = &directory
         .application(caller.account(), application)
-        .ok_or_else(|| Refusal::new(UNKNOWN_APPLICATION))?
+        .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?
         .media;
     let limit = page.limit.clamp(1, MAX_PAGE) as usize;
     let after = page.after.as_ref().map_or(Bound::Unbounded, |after| Bound::Excluded(&*after.id));

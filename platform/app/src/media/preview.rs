@@ -2,7 +2,7 @@
 
 use crate::auth::{Granted, ReadMedia};
 use crate::media;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_assets::preview_wav;
 use yunling_domain::ApplicationId;
 
@@ -15,7 +15,7 @@ pub async fn preview(
     caller: &Granted<ReadMedia>,
     application: &ApplicationId,
     name: &str,
-) -> Result<Vec<u8>, Refusal> {
+) -> Result<Vec<u8>, AppError> {
     Ok(preview_wav(&media::get::blob(app, caller, application, name).await?.alaw))
 }
 
@@ -28,6 +28,6 @@ pub async fn original(
     caller: &Granted<ReadMedia>,
     application: &ApplicationId,
     name: &str,
-) -> Result<Vec<u8>, Refusal> {
+) -> Result<Vec<u8>, AppError> {
     Ok(media::get::blob(app, caller, application, name).await?.original)
 }

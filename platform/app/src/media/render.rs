@@ -1,7 +1,7 @@
 //! Contents as sound: what a notice says, as pieces that are joined without a seam.
 
 use crate::config::directory::Application;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::sync::Arc;
 use yunling_assets::{Encoded, phrase};
 use yunling_domain::contents::{Content, NoticeSpec};
@@ -43,7 +43,7 @@ pub async fn render(
     app: &App,
     application: &Application,
     spec: &NoticeSpec,
-) -> Result<Rendered, Refusal> {
+) -> Result<Rendered, AppError> {
     let listens = spec.finish_key.is_some() || spec.repeat_key.is_some();
     let mut rendered = Rendered { listens, ..Rendered::default() };
     let last = spec.contents.len().saturating_sub(1);
@@ -82,13 +82,13 @@ fn pause(pieces: &mut Vec<Piece>, ms: u32) {
     }
 }
 
-fn spoken(app: &App, kind: speech::Kind, text: &str, lang: Lang) -> Result<Vec<Piece>, Refusal> {
+fn spoken(app: &App, kind: speech::Kind, text: &str, lang: Lang) -> Result<Vec<Piece>, AppError> {
     let settings = speech::Settings { yao_for_one: app.settings().speech.yao_for_one };
     let tokens = speech::say(kind, text, lang, &settings)
-        .map_err(|error| Refusal::new(UNSPEAKABLE).with_detail(error.to_string()))?;
+        .map_err(|error| AppError::new(UNSPEAKABLE).with_detail(error.to_string()))?;
     let pieces = yunling_assets::speak(&tokens, app.packs().get(lang)).map_err(|error| {
         tracing::error!(%error, "a prompt pack lacks a recording that the grammar needs");
-        Refusal::new(INTERNAL)
+        AppError::new(INTERNAL)
     })?;
     Ok(pieces
         .into_iter()
@@ -99,7 +99,7 @@ fn spoken(app: &App, kind: speech::Kind, text: &str, lang: Lang) -> Result<Vec<P
         .collect())
 }
 
-async fn voice(app: &App, application: &Application, content: &Content) -> Result<Piece, Refusal> {
+async fn voice(app: &App, application: &Application, content: &Content) -> Result<Piece, AppError> {
     media(app, application, content.text()).await
 }
 
@@ -107,9 +107,9 @@ pub(crate) async fn media(
     app: &App,
     application: &Application,
     name: &str,
-) -> Result<Piece, Refusal> {
+) -> Result<Piece, AppError> {
     let lost = || {
-        Refusal::new(UNKNOWN_MEDIA)
+        AppError::new(UNKNOWN_MEDIA)
             .with_detail(format!("the application's media library has no file {name:?} any more"))
     };
     let found = application.media.get(name).ok_or_else(lost)?;

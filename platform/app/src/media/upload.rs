@@ -10,7 +10,7 @@ use crate::config::quota::has_room;
 use crate::config::stored::Owner;
 use crate::config::yaml::Parsed;
 use crate::media;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::{Value, json};
 use std::collections::HashSet;
 use std::sync::Arc;
@@ -58,12 +58,12 @@ pub async fn upload(
     app: &App,
     caller: &Granted<WriteMedia>,
     upload: Upload,
-) -> Result<Uploaded, Refusal> {
+) -> Result<Uploaded, AppError> {
     media::get::known_application(app, caller, &upload.application)?;
     let name: MediaName = upload
         .name
         .parse()
-        .map_err(|problem: String| Refusal::field(BAD_PARAMETER, "mediaName", problem))?;
+        .map_err(|problem: String| AppError::field(BAD_PARAMETER, "mediaName", problem))?;
     let key = media::get::key(&upload.application, name.as_str());
     let (kind, account) = (ResourceKind::Media.as_str(), caller.account().as_str().to_owned());
     let doc = MediaDoc {
@@ -108,17 +108,17 @@ pub async fn upload(
     Err(moving())
 }
 
-fn moving() -> Refusal {
-    Refusal::new(CONFLICT)
+fn moving() -> AppError {
+    AppError::new(CONFLICT)
         .with_detail("the recording is being changed by somebody else at the same time")
 }
 
-fn check(condition: Condition, before: Option<&Resource>) -> Result<(), Refusal> {
+fn check(condition: Condition, before: Option<&Resource>) -> Result<(), AppError> {
     match (condition, before) {
         (Condition::Whatever, _) | (Condition::Nothing, None) | (Condition::Something, Some(_)) => {
             Ok(())
         }
-        (Condition::Nothing, Some(row)) => Err(Refusal::field(
+        (Condition::Nothing, Some(row)) => Err(AppError::field(
             MEDIA_EXISTS,
             "If-None-Match",
             format!(
@@ -129,12 +129,12 @@ fn check(condition: Condition, before: Option<&Resource>) -> Result<(), Refusal>
         (Condition::Version(expected), Some(row)) if row.version == expected => Ok(()),
         (Condition::Something, None) => {
             let detail = "expected a recording of this name, found none";
-            Err(Refusal::field(CONFLICT, "If-Match", detail))
+            Err(AppError::field(CONFLICT, "If-Match", detail))
         }
         (Condition::Version(expected), found) => {
             let found = found.map_or("none".to_owned(), |row| format!("version {}", row.version));
             let detail = format!("expected version {expected} to be there, found {found}");
-            Err(Refusal::field(CONFLICT, "If-Match", detail))
+            Err(AppError::field(CONFLICT, "If-Match", detail))
         }
     }
 }
@@ -145,7 +145,7 @@ fn has_fields(stored: &Value, doc: &MediaDoc) -> bool {
 
 /// Audio first, in a transaction of its own: it lies there under its hash and harms nobody if the
 /// rest does not come about.
-async fn take_in(app: &App, stored_name: &str, upload: &Upload) -> Result<(), Refusal> {
+async fn take_in(app: &App, stored_name: &str, upload: &Upload) -> Result<(), AppError> {
     let (blob, _) = media::import(app, Arc::clone(&upload.bytes), upload.level).await?;
     let stored_name = stored_name.to_owned();
     app.store()
@@ -197,7 +197,7 @@ async fn commit(
     expected: i64,
     stored_name: String,
     now: Micros,
-) -> Result<bool, Refusal> {
+) -> Result<bool, AppError> {
     let written = app
         .store()
         .writer()

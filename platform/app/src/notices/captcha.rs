@@ -8,7 +8,7 @@ use crate::auth::{Granted, SendNotices};
 use crate::notices;
 use crate::requests;
 use crate::requests::fields::{FieldText, json_fields, number, optional, required};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::contents::NoticeSpec;
 use yunling_domain::{Lang, parameter};
 
@@ -38,7 +38,7 @@ impl CaptchaRequest {
     ///
     /// # Errors
     /// `MALFORMED_JSON` (`-2`): it is not a JSON object in UTF-8; the detail says where.
-    pub fn from_body(body: &[u8]) -> Result<Self, Refusal> {
+    pub fn from_body(body: &[u8]) -> Result<Self, AppError> {
         let fields = json_fields(body)?;
         let field = |name: &str| FieldText::of(fields.get(name));
         Ok(Self {
@@ -58,21 +58,21 @@ impl CaptchaRequest {
 /// transaction.
 ///
 /// # Errors
-/// [`Refusal`]: `-3` for the appid, `-2` for a missing field, `-4` for a bad one, `-5` and `-6` as
+/// [`AppError`]: `-3` for the appid, `-2` for a missing field, `-4` for a bad one, `-5` and `-6` as
 /// for a notice. What was refused causes no call and no callback.
 pub async fn submit_captcha(
     app: &App,
     caller: &Granted<SendNotices>,
     request: &CaptchaRequest,
     envelope: Envelope,
-) -> Result<Accepted, Refusal> {
+) -> Result<Accepted, AppError> {
     let times = app.settings().calls.captcha_times;
     let check = |_: &_| check(request, times);
     notices::submit::submit(app, Single::Captcha, caller, &request.appid, check, envelope).await
 }
 
 /// First what is missing, then what is wrong, in the document's order.
-fn check(request: &CaptchaRequest, times: u8) -> Result<Checked<Callee>, Refusal> {
+fn check(request: &CaptchaRequest, times: u8) -> Result<Checked<Callee>, AppError> {
     let code = required("code", &request.code)?;
     let to = required("to", &request.to)?;
     let code = parameter::captcha_code(code.trim()).map_err(requests::fields::parameter)?;

@@ -2,7 +2,7 @@
 
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::requests::{self, Request};
@@ -15,10 +15,10 @@ pub async fn get(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &RequestId,
-) -> Result<Request, Refusal> {
+) -> Result<Request, AppError> {
     let found = requests::get(app.store().reader(), caller.account(), id).await?;
     let mut found = found.ok_or_else(|| {
-        Refusal::new(NOT_FOUND).with_detail(format!("the account has no request {id}"))
+        AppError::new(NOT_FOUND).with_detail(format!("the account has no request {id}"))
     })?;
     number_privacy::of_request(caller, &mut found);
     Ok(found)

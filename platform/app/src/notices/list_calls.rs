@@ -4,7 +4,7 @@
 use crate::auth::{Granted, ReadCalls};
 use crate::cdrs::get_call::CallView;
 use crate::compliance::number_privacy;
-use crate::{App, Refusal, notices};
+use crate::{App, AppError, notices};
 use yunling_domain::RequestId;
 use yunling_store::attempts::{self, AttemptState};
 use yunling_store::calls::{self, CallFilter};
@@ -20,7 +20,7 @@ pub async fn list_calls(
     caller: &Granted<ReadCalls>,
     request: &RequestId,
     page: &PageRequest,
-) -> Result<Page<CallView>, Refusal> {
+) -> Result<Page<CallView>, AppError> {
     let found = notices::get(app, caller, request).await?;
     let reader = app.store().reader();
     let is_of_many = matches!(found.accepted.kind, RequestKind::Batch | RequestKind::Campaign);

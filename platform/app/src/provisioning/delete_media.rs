@@ -7,7 +7,7 @@ use crate::config::stored::Owner;
 use crate::media;
 use crate::media::upload::sweep;
 use crate::requests::click_spec::ClickSpec;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::campaign::CampaignContents;
 use yunling_domain::contents::{Content, NoticeSpec};
@@ -33,17 +33,17 @@ pub async fn delete_media(
     caller: &Granted<WriteMedia>,
     application: &ApplicationId,
     name: &str,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     let (row, _) = media::get::stored(app, caller, application, name).await?;
     if let Ok(Owner::Set(set)) = row.owner.parse() {
-        return Err(Refusal::new(CONFLICT).with_detail(format!(
+        return Err(AppError::new(CONFLICT).with_detail(format!(
             "the file set {set} manages this recording and would bring it back: take it out of the file, and apply that with --prune"
         )));
     }
     let removal = (ResourceKind::Media, caller.account().as_str(), row.key.as_str());
     if let Some(by) = apply::plan_removal(app, removal).await?.in_use_by() {
         let detail = format!("the {by} plays this recording");
-        return Err(Refusal::field(MEDIA_IN_USE, "mediaName", detail));
+        return Err(AppError::field(MEDIA_IN_USE, "mediaName", detail));
     }
     let now = app.clock().now();
     let playing = playing(app, caller, application, name).await?;
@@ -89,7 +89,7 @@ pub async fn delete_media(
             Ok(())
         }
         Since::Used(playing) => Err(in_use(&playing)),
-        Since::Changed => Err(Refusal::new(CONFLICT)
+        Since::Changed => Err(AppError::new(CONFLICT)
             .with_detail("somebody else has changed or deleted this recording just now")),
     }
 }
@@ -111,7 +111,7 @@ async fn playing(
     caller: &Granted<WriteMedia>,
     application: &ApplicationId,
     name: &str,
-) -> Result<Vec<RequestId>, Refusal> {
+) -> Result<Vec<RequestId>, AppError> {
     let (mut window, mut playing) = (LiveWindow::default(), Vec::new());
     while playing.len() <= MOST_NAMED {
         let reader = app.store().reader();
@@ -145,11 +145,11 @@ fn plays(request: &Request, name: &str) -> bool {
     in_contents || spec.finish_voice.as_deref() == Some(name)
 }
 
-fn in_use(playing: &[RequestId]) -> Refusal {
+fn in_use(playing: &[RequestId]) -> AppError {
     let named = playing.iter().take(MOST_NAMED).map(RequestId::as_str);
     let named = named.collect::<Vec<_>>().join(", ");
     let rest = if playing.len() > MOST_NAMED { " and more" } else { "" };
-    Refusal::field(
+    AppError::field(
         MEDIA_IN_USE,
         "mediaName",
         format!(

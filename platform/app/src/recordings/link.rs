@@ -1,7 +1,7 @@
 //! Links to recordings, signed: whoever has one can listen without credentials, until it expires.
 
 use crate::secrets::signed_link;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::RecordingId;
 use yunling_store::recordings::Recording;
 
@@ -29,7 +29,7 @@ pub fn check(
     path: &str,
     expires: Option<&str>,
     signature: Option<&str>,
-) -> Result<RecordingId, Refusal> {
+) -> Result<RecordingId, AppError> {
     signed_link::check(app, PURPOSE, path, expires, signature)?;
     let file = path.rsplit('/').next().unwrap_or_default();
     let id = file.split("_D_").next().unwrap_or_default();

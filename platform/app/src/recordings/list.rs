@@ -1,7 +1,7 @@
 //! Recordings of an account, newest first.
 
 use crate::auth::{Granted, ReadRecordings};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_store::recordings::{self, Recording, RecordingFilter};
 use yunling_store::{Page, PageRequest};
 
@@ -14,6 +14,6 @@ pub async fn list(
     caller: &Granted<ReadRecordings>,
     filter: &RecordingFilter,
     page: &PageRequest,
-) -> Result<Page<Recording>, Refusal> {
+) -> Result<Page<Recording>, AppError> {
     Ok(recordings::list(app.store().reader(), caller.account(), filter, page).await?)
 }

@@ -7,7 +7,7 @@
 //! deletes what has served its time. What lies on a node's disk that node [keeps](keep) by itself.
 
 mod begin;
-mod desk;
+mod context;
 mod expire;
 pub mod get;
 mod keep;
@@ -20,7 +20,7 @@ pub(crate) mod range;
 mod settle;
 
 pub use begin::{NotBegun, Place, begin};
-pub(crate) use desk::RecordingDesk;
+pub(crate) use context::RecordingContext;
 pub use expire::expire;
 pub use get::get;
 pub use keep::keep;

@@ -42,7 +42,7 @@ pub async fn move_out(app: &App, recording: &Recording) -> Result<bool, NotMoved
     };
     let begun = &recording.begun;
     let path = app.settings().recordings.folder().join(&begun.key);
-    let Ok(_turn) = app.recording_desk().moves.acquire().await else {
+    let Ok(_turn) = app.recording_context().moves.acquire().await else {
         return Ok(false);
     };
     match objects.put(&begun.key, &path, recording.octets).await {

@@ -1,6 +1,6 @@
 use super::range::{NotSatisfiable, part};
 use crate::ports::ObjectError;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::io::SeekFrom;
 use std::pin::Pin;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncSeekExt as _};
@@ -39,22 +39,26 @@ impl Sound {
 /// # Errors
 /// `RECORDING_NOT_READY`, `RECORDING_DELETED`, `RANGE_NOT_SATISFIABLE`;
 /// `RECORDING_STORE_UNAVAILABLE` where the file cannot be read now, or lies on another node.
-pub async fn open(app: &App, recording: &Recording, range: Option<&str>) -> Result<Sound, Refusal> {
+pub async fn open(
+    app: &App,
+    recording: &Recording,
+    range: Option<&str>,
+) -> Result<Sound, AppError> {
     match recording.state {
         RecordingState::Ready => {}
-        RecordingState::Deleted => return Err(Refusal::new(RECORDING_DELETED)),
+        RecordingState::Deleted => return Err(AppError::new(RECORDING_DELETED)),
         RecordingState::Writing => {
-            return Err(Refusal::new(RECORDING_NOT_READY).with_detail("the call is not over"));
+            return Err(AppError::new(RECORDING_NOT_READY).with_detail("the call is not over"));
         }
         RecordingState::Failed => {
             let why = recording.failure.as_deref().unwrap_or("nothing was recorded");
             tracing::debug!(recording = %recording.begun.id, why, "a recording without a file");
-            return Err(Refusal::new(RECORDING_NOT_READY).with_detail("there is no file of it"));
+            return Err(AppError::new(RECORDING_NOT_READY).with_detail("there is no file of it"));
         }
     }
     let whole = recording.octets;
     let part = part(range, whole).map_err(|NotSatisfiable| {
-        Refusal::new(RANGE_NOT_SATISFIABLE).with_detail(format!("the file has {whole} bytes"))
+        AppError::new(RANGE_NOT_SATISFIABLE).with_detail(format!("the file has {whole} bytes"))
     })?;
     let key = &recording.begun.key;
     let name = key.rsplit('/').next().unwrap_or(key).to_owned();
@@ -71,14 +75,14 @@ pub async fn open(app: &App, recording: &Recording, range: Option<&str>) -> Resu
     }
     let objects = app.objects().ok_or_else(|| {
         tracing::error!(key, "a recording lies in an object store, and none is configured");
-        Refusal::new(RECORDING_STORE_UNAVAILABLE)
+        AppError::new(RECORDING_STORE_UNAVAILABLE)
     })?;
     match objects.get(key, part).await {
         Ok(bytes) => Ok(Sound { name, whole, part, bytes }),
         Err(ObjectError::NotFound) => Err(lost(app, recording)),
         Err(ObjectError::Unavailable(error)) => {
             tracing::error!(key, error, "the object store gives no recording");
-            Err(Refusal::new(RECORDING_STORE_UNAVAILABLE))
+            Err(AppError::new(RECORDING_STORE_UNAVAILABLE))
         }
     }
 }
@@ -88,11 +92,11 @@ async fn on_disk(
     app: &App,
     key: &str,
     part: Option<(u64, u64)>,
-) -> Result<Option<Pin<Box<dyn AsyncRead + Send>>>, Refusal> {
+) -> Result<Option<Pin<Box<dyn AsyncRead + Send>>>, AppError> {
     let path = app.settings().recordings.folder().join(key);
     let unreadable = |error: std::io::Error| {
         tracing::error!(path = %path.display(), %error, "a recording cannot be read");
-        Refusal::new(RECORDING_STORE_UNAVAILABLE)
+        AppError::new(RECORDING_STORE_UNAVAILABLE)
     };
     let mut file = match tokio::fs::File::open(&path).await {
         Ok(file) => file,
@@ -106,13 +110,13 @@ async fn on_disk(
     Ok(Some(Box::pin(file.take(last - first + 1))))
 }
 
-fn lost(app: &App, recording: &Recording) -> Refusal {
+fn lost(app: &App, recording: &Recording) -> AppError {
     let own = app.settings().node.0.to_string();
     let begun = &recording.begun;
     if recording.place == RecordingPlace::Disk && begun.node != own {
-        return Refusal::new(RECORDING_STORE_UNAVAILABLE)
+        return AppError::new(RECORDING_STORE_UNAVAILABLE)
             .with_detail(format!("the recording lies on the disk of node {}", begun.node));
     }
     tracing::error!(key = begun.key, "a recording's file is not where it was put");
-    Refusal::new(RECORDING_STORE_UNAVAILABLE)
+    AppError::new(RECORDING_STORE_UNAVAILABLE)
 }

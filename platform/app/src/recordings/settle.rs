@@ -55,7 +55,7 @@ pub async fn settle_late(app: &App) -> Result<u64, StoreError> {
     let mut settled = 0;
     for recording in platform_side::unfinished(reader, &node).await? {
         let begun = &recording.begun;
-        if app.recording_desk().is_under_way(&begun.id) {
+        if app.recording_context().is_under_way(&begun.id) {
             continue;
         }
         let talk = talks::get(reader, &begun.account, &begun.conversation).await?;

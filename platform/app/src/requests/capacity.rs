@@ -9,7 +9,7 @@ use yunling_domain::{AccountId, Micros};
 use yunling_store::attempts::{self, AttemptLane};
 
 use crate::config::directory::Account;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 
 /// A count is believed for so long. Calls that leave the queue meanwhile make it too high, never too
 /// low, so it is only doubted where it refuses.
@@ -24,7 +24,7 @@ type Queue = (AccountId, AttemptLane);
 
 /// What was counted, of each queue.
 #[derive(Debug, Default)]
-pub(crate) struct QueueRoom(Mutex<HashMap<Queue, Counted>>);
+pub(crate) struct QueueCapacity(Mutex<HashMap<Queue, Counted>>);
 
 #[derive(Debug, Clone, Copy)]
 struct Counted {
@@ -43,7 +43,7 @@ pub(crate) enum Taking {
 
 /// Room that was found; what was taken at once is given back where it is dropped unused.
 pub(crate) struct Room<'a> {
-    room: &'a QueueRoom,
+    room: &'a QueueCapacity,
     queue: Queue,
     more: u64,
     counted_at: Micros,
@@ -79,7 +79,7 @@ enum Known {
     Stale,
 }
 
-impl QueueRoom {
+impl QueueCapacity {
     /// Looks for room for more calls, and takes it where that is wished.
     fn take(&self, queue: &Queue, (more, taken): (u64, bool), limit: u64, now: Micros) -> Known {
         let mut counts = self.0.lock();
@@ -124,9 +124,9 @@ pub(crate) async fn take<'a>(
     (more, taking): (u64, Taking),
     now: Micros,
     retry_after_s: u32,
-) -> Result<Room<'a>, Refusal> {
+) -> Result<Room<'a>, AppError> {
     let limit = u64::from(account.queue_max_len);
-    let (room, queue) = (app.queue_room(), (account.id.clone(), lane));
+    let (room, queue) = (app.queue_capacity(), (account.id.clone(), lane));
     let holds = taking == Taking::AtOnce;
     let mut known = room.take(&queue, (more, holds), limit, now);
     if known == Known::Stale {
@@ -142,10 +142,10 @@ pub(crate) async fn take<'a>(
     }
 }
 
-fn full(waiting: u64, limit: u64, retry_after_s: u32) -> Refusal {
+fn full(waiting: u64, limit: u64, retry_after_s: u32) -> AppError {
     let detail =
         format!("{waiting} calls of the account wait already in this queue: at most {limit} may");
-    Refusal::new(QUEUE_FULL).with_detail(detail).retry_after(retry_after_s)
+    AppError::new(QUEUE_FULL).with_detail(detail).retry_after(retry_after_s)
 }
 
 #[cfg(test)]
@@ -158,7 +158,7 @@ mod tests {
 
     #[test]
     fn room_is_taken_until_there_is_none_and_counts_grow_old() {
-        let (room, queue) = (QueueRoom::default(), notices_of("a"));
+        let (room, queue) = (QueueCapacity::default(), notices_of("a"));
         let at = |ms: i64| Micros(0).plus_ms(ms);
         let take = |more, ms| room.take(&queue, (more, true), 3, at(ms));
         assert_eq!(take(1, 0), Known::Stale);
@@ -184,7 +184,7 @@ mod tests {
 
     #[test]
     fn only_room_that_is_used_stays_taken() {
-        let (room, queue) = (QueueRoom::default(), notices_of("a"));
+        let (room, queue) = (QueueCapacity::default(), notices_of("a"));
         let now = Micros(7);
         room.learn(&queue, 0, now);
         let waiting = || room.0.lock().get(&queue).map(|counted| counted.waiting);

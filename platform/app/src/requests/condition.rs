@@ -1,6 +1,6 @@
 //! What has to be there for a PUT to be taken (RFC 9110 §13.1).
 
-use crate::Refusal;
+use crate::AppError;
 use yunling_domain::error_code::{ALREADY_EXISTS, CONFLICT, NOT_FOUND};
 
 /// What has to be there.
@@ -21,17 +21,17 @@ impl Condition {
     ///
     /// # Errors
     /// `ALREADY_EXISTS`, `NOT_FOUND` or `CONFLICT`, with the header's name.
-    pub fn check(self, found: Option<i64>) -> Result<(), Refusal> {
+    pub fn check(self, found: Option<i64>) -> Result<(), AppError> {
         match (self, found) {
             (Self::Whatever, _) | (Self::Nothing, None) | (Self::Something, Some(_)) => Ok(()),
-            (Self::Nothing, Some(version)) => Err(Refusal::field(
+            (Self::Nothing, Some(version)) => Err(AppError::field(
                 ALREADY_EXISTS,
                 "If-None-Match",
                 format!("it is there, of version {version}: leave If-None-Match out to replace it"),
             )),
-            (Self::Something | Self::Version(_), None) => Err(Refusal::new(NOT_FOUND)),
+            (Self::Something | Self::Version(_), None) => Err(AppError::new(NOT_FOUND)),
             (Self::Version(expected), Some(found)) if expected == found => Ok(()),
-            (Self::Version(expected), Some(found)) => Err(Refusal::field(
+            (Self::Version(expected), Some(found)) => Err(AppError::field(
                 CONFLICT,
                 "If-Match",
                 format!("expected version {expected}, found version {found}: read it again"),

@@ -2,7 +2,7 @@
 //! `null` as absent (RESOLUTIONS.md, "Everywhere"). What is neither is kept as such, so that it is
 //! refused for its field and not for the whole.
 
-use crate::Refusal;
+use crate::AppError;
 use crate::config::documents::CallbackUrl;
 use serde_json::{Map, Value};
 use std::fmt::Display;
@@ -52,32 +52,32 @@ impl FieldText {
 ///
 /// # Errors
 /// `MALFORMED_JSON`: it is not a JSON object in UTF-8; the detail says where.
-pub(crate) fn json_fields(body: &[u8]) -> Result<Map<String, Value>, Refusal> {
+pub(crate) fn json_fields(body: &[u8]) -> Result<Map<String, Value>, AppError> {
     let body = body.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(body);
     match serde_json::from_slice(body) {
         Ok(Value::Object(fields)) => Ok(fields),
-        Ok(_) => Err(Refusal::new(MALFORMED_JSON).with_detail("expected a JSON object")),
-        Err(error) => Err(Refusal::new(MALFORMED_JSON).with_detail(error.to_string())),
+        Ok(_) => Err(AppError::new(MALFORMED_JSON).with_detail("expected a JSON object")),
+        Err(error) => Err(AppError::new(MALFORMED_JSON).with_detail(error.to_string())),
     }
 }
 
-pub(crate) fn missing(field: &str) -> Refusal {
-    Refusal::field(MISSING_PARAMETER, field, format!("missing {field}"))
+pub(crate) fn missing(field: &str) -> AppError {
+    AppError::field(MISSING_PARAMETER, field, format!("missing {field}"))
 }
 
-pub(crate) fn bad(field: impl Into<String>, expected: impl Display) -> Refusal {
-    Refusal::field(BAD_PARAMETER, field, expected.to_string())
+pub(crate) fn bad(field: impl Into<String>, expected: impl Display) -> AppError {
+    AppError::field(BAD_PARAMETER, field, expected.to_string())
 }
 
-pub(crate) fn parameter(error: ParameterError) -> Refusal {
-    Refusal::field(error.code, error.field, format!("expected {}", error.expected))
+pub(crate) fn parameter(error: ParameterError) -> AppError {
+    AppError::field(error.code, error.field, format!("expected {}", error.expected))
 }
 
-pub(crate) fn required<'a>(field: &str, text: &'a FieldText) -> Result<&'a str, Refusal> {
+pub(crate) fn required<'a>(field: &str, text: &'a FieldText) -> Result<&'a str, AppError> {
     optional(field, text)?.ok_or_else(|| missing(field))
 }
 
-pub(crate) fn optional<'a>(field: &str, text: &'a FieldText) -> Result<Option<&'a str>, Refusal> {
+pub(crate) fn optional<'a>(field: &str, text: &'a FieldText) -> Result<Option<&'a str>, AppError> {
     match text {
         FieldText::Absent => Ok(None),
         FieldText::Text(text) => Ok(Some(text)),
@@ -88,22 +88,22 @@ pub(crate) fn optional<'a>(field: &str, text: &'a FieldText) -> Result<Option<&'
 }
 
 /// A destination of a notice. An emergency number is a number; the gate refuses it by name.
-pub(crate) fn voice_number(field: &str, text: &str) -> Result<Number, Refusal> {
+pub(crate) fn voice_number(field: &str, text: &str) -> Result<Number, AppError> {
     match Number::parse_dialable(text) {
         Ok(number) if number.class() == NumberClass::Emergency => Ok(number),
         _ => Number::parse_voice(text)
-            .map_err(|error| Refusal::field(BAD_NUMBER, field, error.to_string())),
+            .map_err(|error| AppError::field(BAD_NUMBER, field, error.to_string())),
     }
 }
 
 /// Any number of the grammar: a destination of click-to-call, or a line number.
-pub(crate) fn number(field: &str, text: &str) -> Result<Number, Refusal> {
+pub(crate) fn number(field: &str, text: &str) -> Result<Number, AppError> {
     Number::parse_dialable(text)
-        .map_err(|error| Refusal::field(BAD_NUMBER, field, error.to_string()))
+        .map_err(|error| AppError::field(BAD_NUMBER, field, error.to_string()))
 }
 
 /// A callback's address.
-pub(crate) fn url(field: &str, text: &FieldText) -> Result<Option<String>, Refusal> {
+pub(crate) fn url(field: &str, text: &FieldText) -> Result<Option<String>, AppError> {
     let Some(text) = optional(field, text)? else {
         return Ok(None);
     };
@@ -117,11 +117,11 @@ pub(crate) fn media_is_there(
     field: &str,
     name: &str,
     application: &Application,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     if application.media.contains_key(name) {
         return Ok(());
     }
     let shown: String = name.chars().take(128).collect();
     let detail = format!("the application's media library has no file {shown:?}");
-    Err(Refusal::field(UNKNOWN_MEDIA, field, detail))
+    Err(AppError::field(UNKNOWN_MEDIA, field, detail))
 }

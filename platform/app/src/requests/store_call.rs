@@ -2,7 +2,7 @@
 //! one transaction.
 
 use super::idempotency;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde::de::DeserializeOwned;
 use yunling_store::attempts::NewAttempt;
 use yunling_store::clicks::{self, Click};
@@ -32,7 +32,7 @@ pub(crate) struct Stored {
 pub(crate) async fn store_call<T: DeserializeOwned>(
     app: &App,
     stored: Stored,
-) -> Result<Option<T>, Refusal> {
+) -> Result<Option<T>, AppError> {
     let Stored { request, attempt, click, traceparent, answer } = stored;
     let now = request.created_at;
     let known = app

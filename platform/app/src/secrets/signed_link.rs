@@ -1,7 +1,7 @@
 //! Links that name their end and carry a signature, so that whoever has one needs no credentials,
 //! until then. Each purpose has a key of its own: a link to one kind of file opens no other.
 
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use aws_lc_rs::hmac;
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -24,14 +24,14 @@ pub(crate) fn check(
     path: &str,
     expires: Option<&str>,
     signature: Option<&str>,
-) -> Result<(), Refusal> {
-    let invalid = || Refusal::new(LINK_INVALID);
+) -> Result<(), AppError> {
+    let invalid = || AppError::new(LINK_INVALID);
     let expires_s: i64 = expires.and_then(|text| text.parse().ok()).ok_or_else(invalid)?;
     let mark = signature.and_then(|text| URL_SAFE_NO_PAD.decode(text).ok()).ok_or_else(invalid)?;
     // In constant time.
     hmac::verify(&key(app, purpose), &signed(path, expires_s), &mark).map_err(|_| invalid())?;
     if app.clock().now().second() >= expires_s {
-        return Err(Refusal::new(LINK_EXPIRED));
+        return Err(AppError::new(LINK_EXPIRED));
     }
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! Who changed what, newest first: an account's own log, and for the platform's operator everybody's.
 
 use crate::auth::{Granted, ReadAudit};
-use crate::{App, Operator, Refusal};
+use crate::{App, AppError, Operator};
 use yunling_domain::AccountId;
 use yunling_store::audit::{self, AuditFilter, Logged};
 use yunling_store::{Page, PageRequest};
@@ -15,7 +15,7 @@ pub async fn list_audit(
     caller: &Granted<ReadAudit>,
     filter: &AuditFilter,
     page: &PageRequest,
-) -> Result<Page<Logged>, Refusal> {
+) -> Result<Page<Logged>, AppError> {
     Ok(audit::search(app.store().reader(), caller.account(), filter, page).await?)
 }
 
@@ -29,7 +29,7 @@ pub async fn of_all(
     account: Option<&AccountId>,
     filter: &AuditFilter,
     page: &PageRequest,
-) -> Result<Page<Logged>, Refusal> {
+) -> Result<Page<Logged>, AppError> {
     let reader = app.store().reader();
     Ok(match account {
         Some(account) => audit::search(reader, account, filter, page).await?,

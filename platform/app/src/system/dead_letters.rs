@@ -2,7 +2,7 @@
 
 use crate::cdrs::exports;
 use crate::jobs::failure_policy;
-use crate::{App, Operator, Refusal};
+use crate::{App, AppError, Operator};
 use serde_json::json;
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_domain::{AccountId, Micros};
@@ -18,7 +18,7 @@ pub async fn list(
     app: &App,
     _operator: &Operator,
     page: &PageRequest,
-) -> Result<Page<Failing>, Refusal> {
+) -> Result<Page<Failing>, AppError> {
     Ok(jobs::given_up(app.store().reader(), page).await?)
 }
 
@@ -27,7 +27,7 @@ pub async fn list(
 ///
 /// # Errors
 /// `NOT_FOUND`; those of the database.
-pub async fn try_again(app: &App, operator: &Operator, id: &str) -> Result<Failing, Refusal> {
+pub async fn try_again(app: &App, operator: &Operator, id: &str) -> Result<Failing, AppError> {
     let (letter, now) = (get(app, id).await?, app.clock().now());
     let entry = entry(operator, "job.run", &letter, now);
     let again = letter.clone();
@@ -49,7 +49,7 @@ pub async fn try_again(app: &App, operator: &Operator, id: &str) -> Result<Faili
 ///
 /// # Errors
 /// `NOT_FOUND`; those of the database.
-pub async fn delete(app: &App, operator: &Operator, id: &str) -> Result<(), Refusal> {
+pub async fn delete(app: &App, operator: &Operator, id: &str) -> Result<(), AppError> {
     let letter = get(app, id).await?;
     let entry = entry(operator, "job.forget", &letter, app.clock().now());
     app.store()
@@ -64,9 +64,9 @@ pub async fn delete(app: &App, operator: &Operator, id: &str) -> Result<(), Refu
     Ok(())
 }
 
-async fn get(app: &App, id: &str) -> Result<Failing, Refusal> {
+async fn get(app: &App, id: &str) -> Result<Failing, AppError> {
     let found = jobs::given_up_one(app.store().reader(), id).await?;
-    found.ok_or_else(|| Refusal::new(NOT_FOUND).with_detail("there is no dead letter of this id"))
+    found.ok_or_else(|| AppError::new(NOT_FOUND).with_detail("there is no dead letter of this id"))
 }
 
 fn entry(operator: &Operator, action: &str, letter: &Failing, now: Micros) -> AuditEntry {

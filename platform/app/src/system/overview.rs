@@ -2,7 +2,7 @@
 //! get through, and what failed last. Nothing here counts call records.
 
 use crate::auth::{Granted, ReadCalls, Scope};
-use crate::{App, Refusal, cdrs};
+use crate::{App, AppError, cdrs};
 use std::collections::HashSet;
 use yunling_domain::words::{Failed, Words, why_failed};
 use yunling_domain::{ApplicationId, ConversationId, Micros};
@@ -67,7 +67,7 @@ pub async fn overview(
     app: &App,
     caller: &Granted<ReadCalls>,
     hours: u32,
-) -> Result<Overview, Refusal> {
+) -> Result<Overview, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
     let known = app.directory();
     let known = known.account(account);
@@ -123,7 +123,7 @@ fn sum<'a>(at: Micros, counts: impl Iterator<Item = &'a CallCount>) -> CallCount
     })
 }
 
-async fn lately(app: &App, caller: &Granted<ReadCalls>) -> Result<Vec<FailedLately>, Refusal> {
+async fn lately(app: &App, caller: &Granted<ReadCalls>) -> Result<Vec<FailedLately>, AppError> {
     let filter = CallFilter { result: Some(1), ..CallFilter::default() };
     let page = PageRequest { limit: LEGS_READ, after: None };
     let legs = cdrs::list_calls(app, caller, &filter, &page).await?.rows;

@@ -1,6 +1,6 @@
 //! The platform as a whole: its nodes, its database, the disk of this node. For the operator.
 
-use crate::{App, Operator, Refusal};
+use crate::{App, AppError, Operator};
 use yunling_store::lease::{self, NodeRow};
 use yunling_store::{StoreError, attempts};
 
@@ -34,7 +34,7 @@ pub struct Disk {
 ///
 /// # Errors
 /// Those of a read.
-pub async fn status(app: &App, _operator: &Operator) -> Result<System, Refusal> {
+pub async fn status(app: &App, _operator: &Operator) -> Result<System, AppError> {
     let store = app.store();
     let folder = app.settings().data_dir.clone();
     // A disk that hangs must not hold up a thread that serves calls.

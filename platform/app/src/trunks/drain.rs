@@ -3,7 +3,7 @@
 
 use super::list::TrunkView;
 use crate::trunks;
-use crate::{App, Operator, Refusal};
+use crate::{App, AppError, Operator};
 use yunling_domain::AccountId;
 use yunling_store::Lane;
 use yunling_store::audit::{self, AuditEntry};
@@ -28,7 +28,7 @@ pub async fn drain(
     operator: &Operator,
     trunk: &str,
     change: Change,
-) -> Result<TrunkView, Refusal> {
+) -> Result<TrunkView, AppError> {
     trunks::list::get(app, operator, trunk)?;
     let now = app.clock().now();
     let draining = Draining { trunk: trunk.to_owned(), since: now, who: operator.who().to_owned() };

@@ -2,7 +2,7 @@
 
 use crate::config::directory::Trunk;
 use crate::trunks::{Observed, TrunkMessage};
-use crate::{App, Operator, Refusal};
+use crate::{App, AppError, Operator};
 use std::sync::Arc;
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::trunk_states::Draining;
@@ -33,10 +33,10 @@ pub fn list(app: &App, _operator: &Operator) -> Vec<TrunkView> {
 ///
 /// # Errors
 /// `NOT_FOUND` where no such trunk is configured.
-pub fn get(app: &App, operator: &Operator, name: &str) -> Result<TrunkView, Refusal> {
+pub fn get(app: &App, operator: &Operator, name: &str) -> Result<TrunkView, AppError> {
     let mut all = crate::list(app, operator).into_iter();
     all.find(|view| &*view.trunk.name == name)
-        .ok_or_else(|| Refusal::new(NOT_FOUND).with_detail("there is no trunk of this name"))
+        .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("there is no trunk of this name"))
 }
 
 /// What was last said between this node and a trunk outside of calls, the oldest first.

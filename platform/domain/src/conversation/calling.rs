@@ -4,7 +4,7 @@
 use super::leg::{Leg, News};
 use super::room::Room;
 use super::turn::Turn;
-use super::{Connection, Output, Party, Reach, Record, Ringback, Segment, Timer, Voices};
+use super::{Connection, DialOptions, Output, Party, Record, Ringback, Segment, Timer, Voices};
 
 /// How long promised audio may fail to come before the ringback tone takes its place: longer than a
 /// gateway takes to cut through, shorter than a person wonders.
@@ -17,7 +17,7 @@ pub(super) struct Calling {
     pub(super) host: Party,
     /// Who is called.
     pub(super) party: Party,
-    reach: Reach,
+    reach: DialOptions,
     voices: Voices,
     record: Record,
     stage: Stage,
@@ -50,7 +50,7 @@ impl Calling {
     /// Begins: greets the host, or dials at once.
     pub(super) fn begin(
         (host, party): (Party, Party),
-        reach: Reach,
+        reach: DialOptions,
         voices: Voices,
         record: Record,
         room: &mut Room,

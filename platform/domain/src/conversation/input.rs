@@ -22,7 +22,7 @@ pub enum Input {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LegInput {
     /// The gate has said over how many trunks it may be tried; before that it is
-    /// [`super::Reach::trunks`].
+    /// [`super::DialOptions::trunks`].
     Routed {
         /// At least 1.
         trunks: usize,

@@ -236,8 +236,8 @@ impl Observer {
     }
 }
 
-fn reach() -> impl Strategy<Value = Reach> {
-    (1..=3_usize).prop_map(|trunks| Reach { trunks, ring_ms: 60_000, no_reply_ms: 4_000 })
+fn reach() -> impl Strategy<Value = DialOptions> {
+    (1..=3_usize).prop_map(|trunks| DialOptions { trunks, ring_ms: 60_000, no_reply_ms: 4_000 })
 }
 
 fn voices() -> impl Strategy<Value = Voices> {

@@ -2,7 +2,7 @@
 //! hears is the conversation's to decide.
 
 use super::turn::Turn;
-use super::{CallStatus, LegInput, LegOutcome, Output, Party, Reach, Segment, Timer};
+use super::{CallStatus, DialOptions, LegInput, LegOutcome, Output, Party, Segment, Timer};
 use crate::call_cause::{LegFacts, judge, may_fail_over};
 use crate::notice::HangUpWhy;
 use crate::{EndKind, Micros, Termination};
@@ -11,7 +11,7 @@ use crate::{EndKind, Micros, Termination};
 #[derive(Debug)]
 pub(super) struct Leg {
     party: Party,
-    reach: Reach,
+    reach: DialOptions,
     stage: Stage,
     attempt: u8,
     started_at: Micros,
@@ -65,7 +65,7 @@ pub(super) enum News {
 
 impl Leg {
     /// Dials a party over its first trunk.
-    pub(super) fn dial(party: Party, reach: Reach, turn: &mut Turn<'_>) -> Self {
+    pub(super) fn dial(party: Party, reach: DialOptions, turn: &mut Turn<'_>) -> Self {
         let leg = Self {
             party,
             reach,

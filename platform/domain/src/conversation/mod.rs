@@ -30,11 +30,11 @@ pub use input::{Input, LegInput, Timer};
 pub use outcome::{ByeType, EndedBy, Ending, LegOutcome, Outcome};
 pub use output::{AddRefusal, CallStatus, Connection, Output, Segment};
 pub use party::Party;
-pub use plan::{Addition, Plan, Reach, Record, Ringback, Voices};
+pub use plan::{Addition, DialOptions, Plan, Record, Ringback, Voices};
 
 use crate::Micros;
 use crate::notice::HangUpWhy;
-pub use phase::TalkPhase;
+pub use phase::ConversationPhase;
 use phase::{Desk, Phase};
 use room::Room;
 use turn::{Timers, Turn};
@@ -71,7 +71,7 @@ impl ConversationMachine {
     }
 
     /// How far it is.
-    pub fn phase(&self) -> TalkPhase {
+    pub fn phase(&self) -> ConversationPhase {
         self.phase.shown()
     }
 

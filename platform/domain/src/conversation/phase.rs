@@ -9,7 +9,7 @@ use crate::notice::HangUpWhy;
 
 /// How far a conversation is, as it is shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum TalkPhase {
+pub enum ConversationPhase {
     /// The caller is being called.
     Caller,
     /// The callee is being called.
@@ -22,7 +22,7 @@ pub enum TalkPhase {
     Ending,
 }
 
-impl TalkPhase {
+impl ConversationPhase {
     /// Its stable name.
     pub const fn name(self) -> &'static str {
         match self {
@@ -62,13 +62,13 @@ pub(super) struct Desk<'a, 'b> {
 }
 
 impl Phase {
-    pub(super) fn shown(&self) -> TalkPhase {
+    pub(super) fn shown(&self) -> ConversationPhase {
         match self {
-            Self::Idle | Self::CallingCaller => TalkPhase::Caller,
-            Self::CallingCallee(_) => TalkPhase::Callee,
-            Self::Talking => TalkPhase::Connected,
-            Self::Adding(_) => TalkPhase::Adding,
-            Self::Closing | Self::Over => TalkPhase::Ending,
+            Self::Idle | Self::CallingCaller => ConversationPhase::Caller,
+            Self::CallingCallee(_) => ConversationPhase::Callee,
+            Self::Talking => ConversationPhase::Connected,
+            Self::Adding(_) => ConversationPhase::Adding,
+            Self::Closing | Self::Over => ConversationPhase::Ending,
         }
     }
 

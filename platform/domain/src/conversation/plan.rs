@@ -4,9 +4,9 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan {
     /// How the caller is reached.
-    pub caller: Reach,
+    pub caller: DialOptions,
     /// How the callee is reached.
-    pub callee: Reach,
+    pub callee: DialOptions,
     /// What is played round the callee's call.
     pub voices: Voices,
     /// When recording starts.
@@ -17,7 +17,7 @@ pub struct Plan {
 
 /// How a party is reached.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Reach {
+pub struct DialOptions {
     /// How many trunks may be tried, in order; at least 1.
     pub trunks: usize,
     /// How long it may ring, from the INVITE on.
@@ -67,7 +67,7 @@ pub enum Record {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Addition {
     /// How the third party is reached; its `timeout` is the ring time.
-    pub reach: Reach,
+    pub reach: DialOptions,
     /// What is played round its call.
     pub voices: Voices,
     /// Starts a recording where none runs.

@@ -12,7 +12,7 @@ struct Script {
     lines: &'static str,
 }
 
-const REACH: Reach = Reach { trunks: 1, ring_ms: 60_000, no_reply_ms: 4_000 };
+const REACH: DialOptions = DialOptions { trunks: 1, ring_ms: 60_000, no_reply_ms: 4_000 };
 
 fn plain() -> Plan {
     Plan {
@@ -26,7 +26,7 @@ fn plain() -> Plan {
 
 fn third() -> Addition {
     Addition {
-        reach: Reach { ring_ms: 120_000, ..REACH },
+        reach: DialOptions { ring_ms: 120_000, ..REACH },
         voices: Voices::default(),
         record: Record::Off,
     }
@@ -157,7 +157,7 @@ fn scripts() -> Vec<Script> {
         ),
         script(
             "a silent trunk of the callee is left for the next",
-            Plan { callee: Reach { trunks: 2, ..REACH }, ..plain() },
+            Plan { callee: DialOptions { trunks: 2, ..REACH }, ..plain() },
             "0 talk-to-callee
              4000 timer no_reply callee -> disarm ring callee, hang_up callee no_reply
              4100 callee ended no_reply -> callee trunk-failed 0, dial callee 1, arm no_reply callee 4000, arm ring callee 60000

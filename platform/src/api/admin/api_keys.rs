@@ -7,7 +7,7 @@ use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Enum, Object, OpenApi};
 use yunling_app::auth::{ManageKeys, Scope};
-use yunling_app::{App, Refusal, accounts};
+use yunling_app::{App, AppError, accounts};
 use yunling_store::credentials::{self, Credential};
 
 use super::Problem;
@@ -228,7 +228,7 @@ impl ApiKeysApi {
         let page = page(limit.0, cursor.0.as_deref())?;
         let found = credentials::list_keys(app.store().reader(), caller.0.account(), &page)
             .await
-            .map_err(Refusal::from)?;
+            .map_err(AppError::from)?;
         Ok(Json(ApiKeyList {
             api_keys: found.rows.into_iter().map(ApiKey::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),

@@ -9,7 +9,7 @@ use serde_json::Value;
 use yunling_app::config::documents::DocumentFile;
 use yunling_app::provisioning::apply;
 use yunling_app::provisioning::apply::{Minted, Options, Plan};
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 
 use super::Problem;
@@ -79,10 +79,10 @@ impl From<Minted> for MintedSecret {
 }
 
 impl ApplyAnswer {
-    fn of(text: String, plan: &Plan) -> Result<Self, Refusal> {
+    fn of(text: String, plan: &Plan) -> Result<Self, AppError> {
         let value = serde_json::to_value(plan).map_err(|error| {
             tracing::error!(%error, "a plan is no JSON");
-            Refusal::new(INTERNAL)
+            AppError::new(INTERNAL)
         })?;
         Ok(Self { text, conflicts: plan.has_open_conflicts(), plan: Any(value), minted: None })
     }
@@ -116,22 +116,22 @@ impl ApplyApi {
         let options = Options { force: options.force, prune: options.prune };
         let files = read(files)?;
         if plan.0 == Some(true) {
-            let plan = apply::plan(&app, &files, options).await.map_err(Refusal::from)?;
+            let plan = apply::plan(&app, &files, options).await.map_err(AppError::from)?;
             return Ok(Json(ApplyAnswer::of(plan.to_string(), &plan)?));
         }
         let report = Box::pin(apply::apply(&app, &operator.0, &files, options))
             .await
-            .map_err(Refusal::from)?;
+            .map_err(AppError::from)?;
         let answer = ApplyAnswer::of(report.to_string(), &report.plan)?;
         let minted: Vec<_> = report.minted.into_iter().map(MintedSecret::from).collect();
         Ok(Json(ApplyAnswer { minted: (!minted.is_empty()).then_some(minted), ..answer }))
     }
 }
 
-fn read(files: Vec<Any<Value>>) -> Result<Vec<DocumentFile>, Refusal> {
+fn read(files: Vec<Any<Value>>) -> Result<Vec<DocumentFile>, AppError> {
     let read = |(index, Any(wire))| {
         DocumentFile::from_wire(wire).map_err(|error| {
-            Refusal::field(BAD_PARAMETER, format!("files[{index}]"), error.to_string())
+            AppError::field(BAD_PARAMETER, format!("files[{index}]"), error.to_string())
         })
     };
     files.into_iter().enumerate().map(read).collect()

@@ -8,7 +8,7 @@ use poem_openapi::payload::{Binary, Payload as _};
 use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use yunling_app::media::import::Place;
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::{BODY_TOO_LARGE, INTERNAL};
 
 use super::Problem;
@@ -41,12 +41,12 @@ impl<'a> ApiExtractor<'a> for AudioBody {
         body: &mut RequestBody,
         _: ExtractParamOptions<()>,
     ) -> Result<Self> {
-        let app = request.data::<App>().ok_or_else(|| Problem(Refusal::new(INTERNAL)))?;
+        let app = request.data::<App>().ok_or_else(|| Problem(AppError::new(INTERNAL)))?;
         let most = app.settings().media.max_upload_bytes();
         let place = app.import_room().enter().map_err(Problem)?;
         let bytes = body::read(body.take()?, most).await.map_err(|refusal| {
             Problem(match refusal.code {
-                BODY_TOO_LARGE => Refusal::field(
+                BODY_TOO_LARGE => AppError::field(
                     BODY_TOO_LARGE,
                     "body",
                     format!("expected a file of at most {most} bytes (media.max_upload_mib)"),

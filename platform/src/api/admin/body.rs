@@ -5,7 +5,7 @@ use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::types::ParseFromJSON;
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use serde_json::Value;
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_domain::error_code::{BAD_PARAMETER, MALFORMED_JSON};
 
 use super::{Problem, misfit};
@@ -39,11 +39,11 @@ impl<'a, T: ParseFromJSON, const LIMIT: usize> ApiExtractor<'a> for JsonBody<T, 
 }
 
 /// An empty body means `{}`.
-fn parse<T: ParseFromJSON>(bytes: &[u8]) -> Result<T, Refusal> {
+fn parse<T: ParseFromJSON>(bytes: &[u8]) -> Result<T, AppError> {
     let bytes = if bytes.is_empty() { b"{}" } else { bytes };
-    let read = || -> Result<Value, Refusal> {
+    let read = || -> Result<Value, AppError> {
         serde_json::from_slice(bytes)
-            .map_err(|error| Refusal::new(MALFORMED_JSON).with_detail(error.to_string()))
+            .map_err(|error| AppError::new(MALFORMED_JSON).with_detail(error.to_string()))
     };
     let error = match T::parse_from_json(Some(read()?)) {
         Ok(body) => return Ok(body),
@@ -52,8 +52,8 @@ fn parse<T: ParseFromJSON>(bytes: &[u8]) -> Result<T, Refusal> {
     // Read again: a copy would be made for every body that is right.
     Err(match misfit::find::<T>(&read()?) {
         Some(misfit) if !misfit.field.is_empty() => {
-            Refusal::field(BAD_PARAMETER, misfit.field, format!("expected {}", misfit.expected))
+            AppError::field(BAD_PARAMETER, misfit.field, format!("expected {}", misfit.expected))
         }
-        _ => Refusal::new(BAD_PARAMETER).with_detail(error),
+        _ => AppError::new(BAD_PARAMETER).with_detail(error),
     })
 }

@@ -16,7 +16,7 @@ use yunling_app::auth::{
 };
 use yunling_app::config::directory::CredentialKind;
 use yunling_app::secrets::Plain;
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::{INTERNAL, SCOPE_MISSING, UNAUTHORIZED};
 
 use super::Problem;
@@ -54,14 +54,14 @@ enum Shown {
     User(SignedIn),
 }
 
-async fn shown(request: &Request) -> Result<Shown, Refusal> {
+async fn shown(request: &Request) -> Result<Shown, AppError> {
     if let Some(user) = user_token::shown(request).await {
         return user.map(Shown::User);
     }
     let (Some(app), Some(operator)) = (request.data::<App>(), request.data::<OperatorToken>())
     else {
         tracing::error!("the interfaces were mounted without what they work with");
-        return Err(Refusal::new(INTERNAL));
+        return Err(AppError::new(INTERNAL));
     };
     let header = request
         .headers()
@@ -83,18 +83,18 @@ async fn shown(request: &Request) -> Result<Shown, Refusal> {
     }
 }
 
-fn unauthorized(detail: &str) -> Refusal {
-    Refusal::new(UNAUTHORIZED).with_detail(format!(
+fn unauthorized(detail: &str) -> AppError {
+    AppError::new(UNAUTHORIZED).with_detail(format!(
         "{detail}: expected Bearer and an API key or an access token, or Basic AccountSid:AccountToken"
     ))
 }
 
 /// The proof that whoever asks may do what `S` stands for, in the account that they name or that is
 /// theirs.
-async fn granted<S: ScopeKind>(request: &Request) -> Result<Granted<S>, Refusal> {
+async fn granted<S: ScopeKind>(request: &Request) -> Result<Granted<S>, AppError> {
     let named = request.headers().get(ACCOUNT_HEADER).map(|value| value.to_str().unwrap_or("?"));
     let shown = shown(request).await?;
-    let directory = request.data::<App>().ok_or_else(|| Refusal::new(INTERNAL))?.directory();
+    let directory = request.data::<App>().ok_or_else(|| AppError::new(INTERNAL))?.directory();
     match shown {
         Shown::Tenant(principal) => principal.grant_in(&directory, named),
         Shown::Operator(operator) => operator.grant(&directory, named),
@@ -102,7 +102,7 @@ async fn granted<S: ScopeKind>(request: &Request) -> Result<Granted<S>, Refusal>
     }
 }
 
-fn of_api_key(app: &App, key: &Plain, address: Option<IpAddr>) -> Result<Principal, Refusal> {
+fn of_api_key(app: &App, key: &Plain, address: Option<IpAddr>) -> Result<Principal, AppError> {
     let directory = app.directory();
     let unknown = || unauthorized("the API key is not valid");
     let credential = app
@@ -112,7 +112,7 @@ fn of_api_key(app: &App, key: &Plain, address: Option<IpAddr>) -> Result<Princip
         .ok_or_else(unknown)?;
     match credential.kind {
         CredentialKind::ApiKey(_) => {
-            Principal::showing(&directory, credential, address).map_err(Refusal::from)
+            Principal::showing(&directory, credential, address).map_err(AppError::from)
         }
         CredentialKind::Token => Err(unknown()),
     }
@@ -199,7 +199,7 @@ impl<'a> ApiExtractor<'a> for OperatorCaller {
             ),
             Err(refusal) => return Err(Problem(refusal).into()),
         };
-        let missing = |detail| Problem(Refusal::new(SCOPE_MISSING).with_detail(detail)).into();
+        let missing = |detail| Problem(AppError::new(SCOPE_MISSING).with_detail(detail)).into();
         operator.map(Self).map_err(missing)
     }
 }
@@ -226,7 +226,7 @@ impl<'a> ApiExtractor<'a> for UserCaller {
             Ok(Shown::User(user)) => Ok(Self(user)),
             Ok(Shown::Tenant(_) | Shown::Operator(_)) => {
                 let detail = "expected the access token of a user who has signed in";
-                Err(Problem(Refusal::new(SCOPE_MISSING).with_detail(detail)).into())
+                Err(Problem(AppError::new(SCOPE_MISSING).with_detail(detail)).into())
             }
             Err(refusal) => Err(Problem(refusal).into()),
         }

@@ -9,7 +9,7 @@ use serde_json::Value;
 use yunling_app::auth::ReadCalls;
 use yunling_app::cdrs;
 use yunling_app::cdrs::get_call::CallView;
-use yunling_app::{App, Refusal, conversations};
+use yunling_app::{App, AppError, conversations};
 use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER, INTERNAL};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ApplicationId, CallId, ConversationId, Number, RequestId};
@@ -178,10 +178,10 @@ struct TimelineEvent {
 }
 
 impl TimelineEvent {
-    fn of(event: &ConversationEvent) -> Result<Self, Refusal> {
+    fn of(event: &ConversationEvent) -> Result<Self, AppError> {
         let mut detail = serde_json::to_value(&event.body).map_err(|error| {
             tracing::error!(%error, "an event of a stored story is no JSON");
-            Refusal::new(INTERNAL)
+            AppError::new(INTERNAL)
         })?;
         if let Some(fields) = detail.as_object_mut() {
             fields.remove("kind");
@@ -236,7 +236,7 @@ impl CallsApi {
         cursor: Query<Option<String>>,
     ) -> Result<Json<CallPage>, Problem> {
         if result.0.is_some_and(|result| result > 1) {
-            return Err(Refusal::field(BAD_PARAMETER, "result", "expected 0 or 1").into());
+            return Err(AppError::field(BAD_PARAMETER, "result", "expected 0 or 1").into());
         }
         let filter = CallFilter {
             to_number: number("to", to.0)?,
@@ -306,9 +306,9 @@ impl CallsApi {
 }
 
 /// A number in its stored form.
-fn number(field: &str, text: Option<String>) -> Result<Option<String>, Refusal> {
+fn number(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
     let parse = |text: String| Number::parse_dialable(&text).map(|number| number.stored());
     text.map(parse)
         .transpose()
-        .map_err(|error| Refusal::field(BAD_NUMBER, field, error.to_string()))
+        .map_err(|error| AppError::field(BAD_NUMBER, field, error.to_string()))
 }

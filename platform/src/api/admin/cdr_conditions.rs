@@ -3,7 +3,7 @@
 
 use poem_openapi::{Enum, Object};
 use serde_json::json;
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
 use yunling_domain::{ApplicationId, Number, RequestId};
@@ -103,15 +103,15 @@ impl Conditions {
     ///
     /// # Errors
     /// `BAD_NUMBER`, `BAD_PARAMETER` for the first that is wrong.
-    pub(super) fn filter(self) -> Result<CdrFilter, Refusal> {
+    pub(super) fn filter(self) -> Result<CdrFilter, AppError> {
         if self.result.is_some_and(|result| result > 1) {
-            return Err(Refusal::field(BAD_PARAMETER, "result", "expected 0 or 1"));
+            return Err(AppError::field(BAD_PARAMETER, "result", "expected 0 or 1"));
         }
         let bye_type = self
             .bye_type
             .map(ByeType::try_from)
             .transpose()
-            .map_err(|error| Refusal::field(BAD_PARAMETER, "byeType", error))?;
+            .map_err(|error| AppError::field(BAD_PARAMETER, "byeType", error))?;
         Ok(CdrFilter {
             to_number: number("to", self.to)?,
             masked_numbers: false,
@@ -154,11 +154,11 @@ pub(super) fn described(filter: &CdrFilter) -> serde_json::Value {
 }
 
 /// A number in its stored form.
-fn number(field: &str, text: Option<String>) -> Result<Option<String>, Refusal> {
+fn number(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
     let parse = |text: String| Number::parse_dialable(&text).map(|number| number.stored());
     text.map(parse)
         .transpose()
-        .map_err(|error| Refusal::field(BAD_NUMBER, field, error.to_string()))
+        .map_err(|error| AppError::field(BAD_NUMBER, field, error.to_string()))
 }
 
 #[cfg(test)]

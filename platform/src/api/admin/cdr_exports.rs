@@ -9,7 +9,7 @@ use serde_json::Value;
 use yunling_app::auth::{Granted, ReadCalls, ScopeKind};
 use yunling_app::cdrs::exports;
 use yunling_app::cdrs::exports::{ExportOrder, ScheduleOrder};
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::ApplicationId;
 use yunling_domain::error_code::MISSING_PARAMETER;
 use yunling_store::export_schedules::Schedule;
@@ -460,7 +460,7 @@ fn wanted(
     format: Option<impl Into<ExportFormat>>,
     conditions: Option<Conditions>,
     notify_application: Option<String>,
-) -> Result<ExportOrder, Refusal> {
+) -> Result<ExportOrder, AppError> {
     Ok(ExportOrder {
         format: format.ok_or_else(|| missing("format"))?.into(),
         filter: conditions.unwrap_or_default().filter()?,
@@ -468,6 +468,6 @@ fn wanted(
     })
 }
 
-fn missing(field: &str) -> Refusal {
-    Refusal::field(MISSING_PARAMETER, field, format!("missing {field}"))
+fn missing(field: &str) -> AppError {
+    AppError::field(MISSING_PARAMETER, field, format!("missing {field}"))
 }

@@ -7,7 +7,7 @@ use poem_openapi::{Object, OpenApi};
 use yunling_app::auth::{ReadCalls, ResendDeliveries};
 use yunling_app::cdrs::exports;
 use yunling_app::cdrs::exports::ExportOrder;
-use yunling_app::{App, Refusal, cdrs};
+use yunling_app::{App, AppError, cdrs};
 use yunling_domain::cdr::{CdrLegObject, CdrObject};
 use yunling_domain::error_code::{BAD_PARAMETER, MISSING_PARAMETER};
 use yunling_store::PageRequest;
@@ -330,7 +330,7 @@ impl CdrsApi {
         }
         // An empty object must not push a year of records again.
         if request.since.is_none() {
-            return Err(Refusal::field(MISSING_PARAMETER, "ids", "missing ids or since").into());
+            return Err(AppError::field(MISSING_PARAMETER, "ids", "missing ids or since").into());
         }
         let conditions = Conditions {
             application: request.application,
@@ -354,15 +354,15 @@ fn counted(
     cursor: Option<&str>,
     page_no: Option<u32>,
     page_size: Option<u32>,
-) -> Result<(PageRequest, Option<u64>), Refusal> {
+) -> Result<(PageRequest, Option<u64>), AppError> {
     let page = page(limit.or(page_size), cursor)?;
     let Some(number) = page_no else { return Ok((page, None)) };
     if number == 0 {
-        return Err(Refusal::field(BAD_PARAMETER, "pageNo", "expected 1 or more"));
+        return Err(AppError::field(BAD_PARAMETER, "pageNo", "expected 1 or more"));
     }
     if page.after.is_some() {
         let expected = "expected a pageNo or a cursor, not both";
-        return Err(Refusal::field(BAD_PARAMETER, "pageNo", expected));
+        return Err(AppError::field(BAD_PARAMETER, "pageNo", expected));
     }
     let skip = u64::from(number - 1) * u64::from(page.limit);
     Ok((page, Some(skip)))

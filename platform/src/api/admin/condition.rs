@@ -1,6 +1,6 @@
 //! What `If-Match` and `If-None-Match` ask for (RFC 9110 §13.1).
 
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_app::requests::condition::Condition;
 use yunling_domain::error_code::BAD_PARAMETER;
 
@@ -11,10 +11,10 @@ use yunling_domain::error_code::BAD_PARAMETER;
 pub(super) fn condition(
     if_match: Option<&str>,
     if_none_match: Option<&str>,
-) -> Result<Condition, Refusal> {
+) -> Result<Condition, AppError> {
     let wrong = |field: &str, expected: &str, found: &str| {
         let found: String = found.chars().take(64).collect();
-        Refusal::field(BAD_PARAMETER, field, format!("expected {expected}, found {found:?}"))
+        AppError::field(BAD_PARAMETER, field, format!("expected {expected}, found {found:?}"))
     };
     match (if_match.map(str::trim), if_none_match.map(str::trim)) {
         (None, None) => Ok(Condition::Whatever),

@@ -8,7 +8,7 @@ use poem_openapi::payload::{Payload as _, PlainText};
 use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use yunling_app::batches::submit::BatchPlace;
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::AccountId;
 
 use crate::api::body;
@@ -28,7 +28,7 @@ impl CsvBody {
         self,
         app: &App,
         account: &AccountId,
-    ) -> Result<(Arc<[u8]>, BatchPlace), Refusal> {
+    ) -> Result<(Arc<[u8]>, BatchPlace), AppError> {
         let place = app.batch_room().enter(account)?;
         let bytes = body::read(self.0, LIST_BYTES).await?;
         Ok((bytes.into(), place))

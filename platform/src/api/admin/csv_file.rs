@@ -7,7 +7,7 @@ use futures_util::stream::unfold;
 use poem::Body;
 use poem_openapi::ApiResponse;
 use poem_openapi::payload::Binary;
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_app::campaigns::report::Stretch;
 
 use super::Problem;
@@ -46,7 +46,7 @@ impl CsvFile {
     pub(super) async fn stretched<N, F>(name: &str, next: N) -> Result<Self, Problem>
     where
         N: Fn(Option<u32>) -> F + Send + 'static,
-        F: Future<Output = Result<Stretch, Refusal>> + Send + 'static,
+        F: Future<Output = Result<Stretch, AppError>> + Send + 'static,
     {
         let first = next(None).await?;
         let text = format!("{BYTE_ORDER_MARK}{}", first.text);

@@ -5,7 +5,7 @@ use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::{Enum, Object, OpenApi};
 use yunling_app::auth::{ReadDeliveries, ResendDeliveries};
-use yunling_app::{App, Refusal, callbacks};
+use yunling_app::{App, AppError, callbacks};
 use yunling_domain::ConversationId;
 use yunling_domain::error_code::MISSING_PARAMETER;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
@@ -299,7 +299,7 @@ impl DeliveriesApi {
         let created = range(request.since.as_deref(), request.until.as_deref())?;
         // An empty object must not send a year of callbacks again.
         if created.from.is_none() && request.conversation_id.is_none() {
-            return Err(Refusal::field(
+            return Err(AppError::field(
                 MISSING_PARAMETER,
                 "since",
                 "missing since or conversationId",

@@ -9,7 +9,7 @@ use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::accounts::sign_in::{Client, oidc};
 use yunling_app::config::settings::OidcProvider;
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::{NOT_FOUND, PROVIDER_REFUSED};
 
 use super::Problem;
@@ -67,13 +67,13 @@ fn kept(app: &App, value: &str, max_age_s: u32) -> String {
     )
 }
 
-fn provider<'a>(app: &'a App, name: &str) -> Result<&'a OidcProvider, Refusal> {
+fn provider<'a>(app: &'a App, name: &str) -> Result<&'a OidcProvider, AppError> {
     let found = app.settings().oidc.iter().find(|provider| provider.name.as_str() == name);
-    found.ok_or_else(|| Refusal::new(NOT_FOUND).with_detail("there is no such sign-in provider"))
+    found.ok_or_else(|| AppError::new(NOT_FOUND).with_detail("there is no such sign-in provider"))
 }
 
 /// The console's page, which says what the code means.
-fn failed(refusal: &Refusal) -> String {
+fn failed(refusal: &AppError) -> String {
     tracing::info!(%refusal, "a sign-in by a provider was refused");
     format!("/?signInError={}", refusal.code.name)
 }
@@ -161,7 +161,7 @@ impl OidcApi {
                 oidc::resume(&app, provider, &browser.kept, state.0.as_deref().unwrap_or(""))?;
             let code = code.0.as_deref().ok_or_else(|| {
                 let why = error.0.as_deref().unwrap_or("no code");
-                Refusal::new(PROVIDER_REFUSED).with_detail(format!("the provider says: {why}"))
+                AppError::new(PROVIDER_REFUSED).with_detail(format!("the provider says: {why}"))
             })?;
             let client = self.clients.of(provider)?;
             let metadata = client.metadata().await?;

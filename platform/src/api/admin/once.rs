@@ -7,7 +7,7 @@ use poem_openapi::ApiResponse;
 use poem_openapi::registry::{MetaHeader, MetaResponses, Registry};
 use poem_openapi::types::{ToJSON, Type as _};
 use serde_json::json;
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_app::requests::idempotency::{Idempotency, Once};
 
 use crate::api::answer::REPLAYED;
@@ -22,7 +22,7 @@ pub(super) fn keyed(
     key: &IdempotencyKey,
     named: &str,
     body: &impl ToJSON,
-) -> Result<Option<Idempotency>, Refusal> {
+) -> Result<Option<Idempotency>, AppError> {
     key.of(json!([named, body.to_json()]).to_string().as_bytes())
 }
 

@@ -7,7 +7,7 @@ use poem_openapi::{Object, OpenApi};
 use yunling_app::auth::ReadCalls;
 use yunling_app::system;
 use yunling_app::system::overview::{FailedLately, MOST_HOURS};
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::Micros;
 use yunling_domain::error_code::BAD_PARAMETER;
 use yunling_store::call_counts::CallCount;
@@ -176,7 +176,7 @@ impl OverviewApi {
         let hours = hours.0.unwrap_or(HOURS);
         if hours == 0 || hours > MOST_HOURS {
             let expected = format!("expected 1 to {MOST_HOURS}");
-            return Err(Refusal::field(BAD_PARAMETER, "hours", expected).into());
+            return Err(AppError::field(BAD_PARAMETER, "hours", expected).into());
         }
         let found = system::overview(&app, &caller.0, hours).await?;
         Ok(Json(Overview {

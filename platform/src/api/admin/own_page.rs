@@ -6,7 +6,7 @@ use poem::http::HeaderMap;
 use poem::http::header::{HOST, ORIGIN, USER_AGENT};
 use poem::{FromRequest, Request, RequestBody, Result};
 use yunling_app::accounts::sign_in::Client;
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::FOREIGN_PAGE;
 
 use super::Problem;
@@ -23,7 +23,7 @@ impl<'a> FromRequest<'a> for OwnPage {
         let headers = request.headers();
         let public_url = request.data::<App>().map(|app| app.settings().public_url());
         if !is_own(headers, public_url.as_deref().unwrap_or_default()) {
-            return Err(Problem(Refusal::new(FOREIGN_PAGE)).into());
+            return Err(Problem(AppError::new(FOREIGN_PAGE)).into());
         }
         Ok(Self(client(request)))
     }

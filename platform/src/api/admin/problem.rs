@@ -8,7 +8,7 @@ use poem::{Error, IntoResponse as _, Response};
 use poem_openapi::registry::{MetaMediaType, MetaResponse, MetaResponses, Registry};
 use poem_openapi::types::{ToJSON as _, Type as _};
 use poem_openapi::{ApiResponse, Object};
-use yunling_app::Refusal;
+use yunling_app::AppError;
 
 use crate::http::RequestId;
 
@@ -16,7 +16,7 @@ const CONTENT_TYPE: &str = "application/problem+json";
 
 /// A refusal on its way out of the admin API.
 #[derive(Debug)]
-pub(in crate::api) struct Problem(pub(in crate::api) Refusal);
+pub(in crate::api) struct Problem(pub(in crate::api) AppError);
 
 /// RFC 9457.
 #[derive(Debug, Object)]
@@ -94,8 +94,8 @@ impl fmt::Display for Problem {
 
 impl std::error::Error for Problem {}
 
-impl From<Refusal> for Problem {
-    fn from(refusal: Refusal) -> Self {
+impl From<AppError> for Problem {
+    fn from(refusal: AppError) -> Self {
         Self(refusal)
     }
 }

@@ -1,7 +1,7 @@
 //! Parameters that several lists have.
 
 use chrono::DateTime;
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_domain::Micros;
 use yunling_domain::error_code::BAD_PARAMETER;
 use yunling_store::{PageRequest, TimeRange};
@@ -12,7 +12,7 @@ use crate::api::paging;
 ///
 /// # Errors
 /// `BAD_PARAMETER` for a limit outside 1 to 500, or a cursor that is none of ours.
-pub(super) fn page(limit: Option<u32>, cursor: Option<&str>) -> Result<PageRequest, Refusal> {
+pub(super) fn page(limit: Option<u32>, cursor: Option<&str>) -> Result<PageRequest, AppError> {
     paging::page(limit.map(Some), cursor)
 }
 
@@ -21,12 +21,12 @@ pub(super) fn page(limit: Option<u32>, cursor: Option<&str>) -> Result<PageReque
 /// # Errors
 /// `BAD_PARAMETER` for what is not RFC 3339, and for an end before the beginning: nothing would be found,
 /// and whoever mixed them up would believe it.
-pub(super) fn range(since: Option<&str>, until: Option<&str>) -> Result<TimeRange, Refusal> {
+pub(super) fn range(since: Option<&str>, until: Option<&str>) -> Result<TimeRange, AppError> {
     let range = TimeRange { from: instant("since", since)?, to: instant("until", until)? };
     if let (Some(from), Some(to)) = (range.from, range.to)
         && from > to
     {
-        return Err(Refusal::field(
+        return Err(AppError::field(
             BAD_PARAMETER,
             "until",
             "expected a time that is not before since",
@@ -35,14 +35,14 @@ pub(super) fn range(since: Option<&str>, until: Option<&str>) -> Result<TimeRang
     Ok(range)
 }
 
-fn instant(field: &str, text: Option<&str>) -> Result<Option<Micros>, Refusal> {
+fn instant(field: &str, text: Option<&str>) -> Result<Option<Micros>, AppError> {
     let Some(text) = text else {
         return Ok(None);
     };
     // A plus sign that was not escaped in a query arrives as a space.
     let parsed = DateTime::parse_from_rfc3339(&text.trim().replace(' ', "+"));
     let expected = "expected a time as in RFC 3339, such as 2026-11-24T06:00:00Z";
-    let instant = parsed.map_err(|_| Refusal::field(BAD_PARAMETER, field, expected))?;
+    let instant = parsed.map_err(|_| AppError::field(BAD_PARAMETER, field, expected))?;
     Ok(Some(Micros(instant.timestamp_micros())))
 }
 

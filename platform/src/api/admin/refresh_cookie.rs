@@ -8,7 +8,7 @@ use poem_openapi::registry::{MetaSecurityScheme, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use yunling_app::accounts::sign_in::Opened;
 use yunling_app::secrets::Plain;
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::SESSION_ENDED;
 
 use super::Problem;
@@ -84,7 +84,7 @@ impl<'a> ApiExtractor<'a> for RefreshCookie {
         let token = named(request.headers().get_all(COOKIE).iter(), NAME);
         token.map(|token| Self(Plain::new(token))).ok_or_else(|| {
             let detail = format!("the cookie {NAME} is missing: sign in");
-            Problem(Refusal::new(SESSION_ENDED).with_detail(detail)).into()
+            Problem(AppError::new(SESSION_ENDED).with_detail(detail)).into()
         })
     }
 }

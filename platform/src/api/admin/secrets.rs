@@ -7,7 +7,7 @@ use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::accounts;
 use yunling_app::accounts::rotate_webhook_secret::Rotation;
 use yunling_app::auth::ManageKeys;
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::ApplicationId;
 use yunling_domain::error_code::INTERNAL;
 
@@ -62,7 +62,7 @@ impl SecretsApi {
         let application = ApplicationId::new(appid.0);
         let fresh =
             accounts::rotate_webhook_secret(&app, &caller.0, &application, Rotation::Begin).await?;
-        let secret = fresh.ok_or_else(|| Refusal::new(INTERNAL))?;
+        let secret = fresh.ok_or_else(|| AppError::new(INTERNAL))?;
         Ok(Json(RotatedSecret { secret: secret.expose().to_owned() }))
     }
 

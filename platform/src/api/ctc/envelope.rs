@@ -3,7 +3,7 @@
 
 use poem::IntoResponse;
 use poem_openapi::Object;
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_domain::error_code::MISSING_PARAMETER;
 
 use crate::api::answer::{Answer, OfRefusal, detail};
@@ -41,7 +41,7 @@ impl Envelope {
 }
 
 impl OfRefusal for Envelope {
-    fn of_refusal(refusal: &Refusal) -> Self {
+    fn of_refusal(refusal: &AppError) -> Self {
         Self {
             status_code: format!("{:05}", refusal.code.number),
             status_msg: status_msg(refusal),
@@ -52,7 +52,7 @@ impl OfRefusal for Envelope {
 }
 
 /// In the style of the voice surface's samples.
-fn status_msg(refusal: &Refusal) -> String {
+fn status_msg(refusal: &AppError) -> String {
     let code = refusal.code;
     match (code.surface, &refusal.field) {
         (-4, Some(field)) if code.number == MISSING_PARAMETER.number => format!("missing {field}"),
@@ -62,7 +62,7 @@ fn status_msg(refusal: &Refusal) -> String {
 }
 
 /// The answer to whatever no operation has answered.
-pub(in crate::api) fn failure(refusal: &Refusal) -> impl IntoResponse + use<> {
+pub(in crate::api) fn failure(refusal: &AppError) -> impl IntoResponse + use<> {
     Answer::<Envelope>::refused(refusal)
 }
 
@@ -77,15 +77,19 @@ mod tests {
     fn failures_are_five_digits_and_a_few_words() {
         let cases = [
             (
-                Refusal::field(MISSING_PARAMETER, "callee", "missing callee"),
+                AppError::field(MISSING_PARAMETER, "callee", "missing callee"),
                 "12001",
                 "missing callee",
             ),
-            (Refusal::field(BAD_NUMBER, "caller", "expected a mobile"), "12005", "invalid caller"),
-            (Refusal::field(NOT_FOUND, "conversationSid", "x"), "11005", "invalid conversationSid"),
-            (Refusal::new(UNAUTHORIZED), "10001", "unauthorized"),
-            (Refusal::new(ACCOUNT_AT_LIMIT), "21001", "account at limit"),
-            (Refusal::new(NOT_BRIDGED), "22001", "not bridged"),
+            (AppError::field(BAD_NUMBER, "caller", "expected a mobile"), "12005", "invalid caller"),
+            (
+                AppError::field(NOT_FOUND, "conversationSid", "x"),
+                "11005",
+                "invalid conversationSid",
+            ),
+            (AppError::new(UNAUTHORIZED), "10001", "unauthorized"),
+            (AppError::new(ACCOUNT_AT_LIMIT), "21001", "account at limit"),
+            (AppError::new(NOT_BRIDGED), "22001", "not bridged"),
         ];
         for (refusal, status_code, said) in cases {
             let envelope = Envelope::of_refusal(&refusal);

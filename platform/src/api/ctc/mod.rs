@@ -21,7 +21,7 @@ use yunling_app::click_to_call;
 use yunling_app::click_to_call::submit::{Action, ClickRequest};
 use yunling_app::conversations;
 use yunling_app::conversations::follow::Followed;
-use yunling_app::{App, Refusal, trace_context};
+use yunling_app::{App, AppError, trace_context};
 use yunling_domain::{ApplicationId, ConversationId};
 use yunling_store::TimeRange;
 use yunling_store::clicks::ClickFilter;
@@ -75,13 +75,13 @@ struct ConversationsAnswer {
 }
 
 impl OfRefusal for ConversationAnswer {
-    fn of_refusal(refusal: &Refusal) -> Self {
+    fn of_refusal(refusal: &AppError) -> Self {
         Self { envelope: Envelope::of_refusal(refusal), conversation: None }
     }
 }
 
 impl OfRefusal for ConversationsAnswer {
-    fn of_refusal(refusal: &Refusal) -> Self {
+    fn of_refusal(refusal: &AppError) -> Self {
         Self { envelope: Envelope::of_refusal(refusal), ..Self::default() }
     }
 }
@@ -190,7 +190,7 @@ impl CtcApi {
         conversation_sid: Path<String>,
         body: ActionBody<ConversationAction>,
     ) -> Answer<Envelope> {
-        let outcome: Result<_, Refusal> = async {
+        let outcome: Result<_, AppError> = async {
             let (known, caller, application) =
                 visitor.admit::<Dial>(&app, &account_sid.0, &application_sid.0)?;
             let (request, _) = body.read().await?;
@@ -229,7 +229,7 @@ impl CtcApi {
         #[oai(name = "conversationSid")]
         conversation_sid: Path<String>,
     ) -> Answer<ConversationAnswer> {
-        let outcome: Result<_, Refusal> = async {
+        let outcome: Result<_, AppError> = async {
             let (known, caller, application) =
                 visitor.admit::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
             let id = ConversationId::new(conversation_sid.0.as_str());
@@ -282,7 +282,7 @@ impl CtcApi {
         /// The `nextCursor` of the page before.
         cursor: Query<Option<String>>,
     ) -> Answer<ConversationsAnswer> {
-        let outcome: Result<_, Refusal> = async {
+        let outcome: Result<_, AppError> = async {
             let (known, caller, application) =
                 visitor.admit::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
             let zone = zone(&app, caller.account());
@@ -337,7 +337,7 @@ impl CtcApi {
         #[oai(name = "conversationSid")]
         conversation_sid: Path<String>,
     ) -> Result<Told, Answer<Envelope>> {
-        let outcome: Result<_, Refusal> = async {
+        let outcome: Result<_, AppError> = async {
             let (known, caller, application) =
                 visitor.admit::<ReadCalls>(&app, &account_sid.0, &application_sid.0)?;
             let zone = zone(&app, caller.account());
@@ -377,7 +377,7 @@ async fn act(
     application: &ApplicationId,
     conversation: &ConversationId,
     request: &ClickRequest,
-) -> Result<Envelope, Refusal> {
+) -> Result<Envelope, AppError> {
     let sid = Some(conversation.to_string());
     let done = Envelope { conversation_sid: sid, ..Envelope::success() };
     match request.action(&[Action::CancelCall, Action::AddCall])? {
@@ -400,7 +400,7 @@ fn refused<T: OfRefusal>(
     app: &App,
     account: &str,
     application: &str,
-    refusal: &Refusal,
+    refusal: &AppError,
 ) -> Answer<T> {
     let answer = Answer::refused(refusal);
     let account = yunling_domain::AccountId::new(account);

@@ -9,7 +9,7 @@ use poem::http::header::{
 use poem::http::uri::PathAndQuery;
 use poem::http::{HeaderValue, Method, StatusCode, Uri};
 use poem::{Endpoint, IntoResponse as _, Middleware, Request, Response, Result};
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::ORIGIN_NOT_ALLOWED;
 
 use super::{failure, visitor};
@@ -78,7 +78,7 @@ impl<E: Endpoint<Output = Response>> Endpoint for Allowing<E> {
                 response
             }
             (true, None) => {
-                let mut response = failure(&Refusal::new(ORIGIN_NOT_ALLOWED)).into_response();
+                let mut response = failure(&AppError::new(ORIGIN_NOT_ALLOWED)).into_response();
                 response.set_status(StatusCode::FORBIDDEN);
                 response
             }

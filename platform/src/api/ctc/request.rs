@@ -8,7 +8,7 @@ use poem::{Body, Request, RequestBody, Result};
 use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::types::Type;
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions, Object, Union};
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_app::click_to_call::submit::ClickRequest;
 
 use crate::api::body;
@@ -26,7 +26,7 @@ impl<D> ActionBody<D> {
     ///
     /// # Errors
     /// `MALFORMED_JSON`, `BODY_TOO_LARGE`, `BAD_PARAMETER` for a NUL.
-    pub(super) async fn read(self) -> Result<(ClickRequest, Vec<u8>), Refusal> {
+    pub(super) async fn read(self) -> Result<(ClickRequest, Vec<u8>), AppError> {
         let bytes = body::read_json(self.body, body::REQUEST_BYTES).await?;
         let request = ClickRequest::from_body(self.content_type.as_deref(), &bytes)?;
         Ok((request, bytes))

@@ -12,7 +12,7 @@ use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use yunling_app::accounts::browser_token;
 use yunling_app::auth::{Granted, Page, Principal, ScopeKind, SignedIn, authenticate_basic};
 use yunling_app::config::directory::Directory;
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::{ORIGIN_NOT_ALLOWED, SCOPE_MISSING};
 use yunling_domain::{AccountId, ApplicationId};
 
@@ -27,7 +27,7 @@ pub(super) struct Visitor {
     authorization: Option<String>,
     address: Option<IpAddr>,
     origin: Option<String>,
-    user: Option<Result<SignedIn, Refusal>>,
+    user: Option<Result<SignedIn, AppError>>,
 }
 
 /// Who it is.
@@ -53,7 +53,7 @@ impl Visitor {
         app: &App,
         account: &str,
         application: &str,
-    ) -> Result<Known, Refusal> {
+    ) -> Result<Known, AppError> {
         if let Some(user) = &self.user {
             let who = Who::User(user.clone()?, app.directory(), account.to_owned());
             return Ok(Known { who, page: None });
@@ -77,7 +77,7 @@ impl Visitor {
         app: &App,
         account: &str,
         application: &str,
-    ) -> Result<(Known, Granted<S>, ApplicationId), Refusal> {
+    ) -> Result<(Known, Granted<S>, ApplicationId), AppError> {
         let known = self.know(app, account, application)?;
         let caller = known.grant::<S>()?;
         Ok((known, caller, ApplicationId::new(application)))
@@ -95,11 +95,11 @@ impl Visitor {
         app: &App,
         account: &str,
         application: &str,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), AppError> {
         match &self.origin {
             Some(origin) if !allows(app, account, application, origin) => {
                 let detail = format!("the application's origins do not have {origin}");
-                Err(Refusal::new(ORIGIN_NOT_ALLOWED).with_detail(detail))
+                Err(AppError::new(ORIGIN_NOT_ALLOWED).with_detail(detail))
             }
             _ => Ok(()),
         }
@@ -111,7 +111,7 @@ impl Known {
     ///
     /// # Errors
     /// `SCOPE_MISSING`.
-    pub(super) fn grant<S: ScopeKind>(&self) -> Result<Granted<S>, Refusal> {
+    pub(super) fn grant<S: ScopeKind>(&self) -> Result<Granted<S>, AppError> {
         match &self.who {
             Who::Credential(principal) => principal.grant(),
             Who::User(user, directory, account) => user.grant(directory, Some(account)),
@@ -122,10 +122,10 @@ impl Known {
     ///
     /// # Errors
     /// `SCOPE_MISSING`.
-    pub(super) fn refuse_pages(&self) -> Result<(), Refusal> {
+    pub(super) fn refuse_pages(&self) -> Result<(), AppError> {
         match self.page {
             None => Ok(()),
-            Some(_) => Err(Refusal::new(SCOPE_MISSING)
+            Some(_) => Err(AppError::new(SCOPE_MISSING)
                 .with_detail("a browser token dials, cancels and reads; it adds nobody")),
         }
     }

@@ -8,7 +8,7 @@ use yunling_app::auth::Operator;
 use yunling_app::config::documents;
 use yunling_app::conversations;
 use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
-use yunling_app::ports::{TalkLeg, TalkPhase, TalkState};
+use yunling_app::ports::{ConversationPhase, LiveConversation, LiveLeg};
 use yunling_app::provisioning::apply::{Options, apply};
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::{ByeType, CallStatus, EndedBy, Ending, Party};
@@ -16,14 +16,14 @@ use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Fault};
 use yunling_store::clicks::{self, Click};
 
-use super::talks::FakeTalks;
+use super::talks::FakeConversations;
 use super::world::{ACCOUNT, APPID, Got, TENANTS, TOKEN, World, basic};
 
 /// A page's origin that the sample application allows.
 pub(super) const ORIGIN: &str = "https://crm.example.com";
 
 /// A world with somebody who carries conversations, and pages that may dial.
-pub(super) async fn open() -> (World, Arc<FakeTalks>) {
+pub(super) async fn open() -> (World, Arc<FakeConversations>) {
     let world = World::open().await;
     let more = format!(
         "notice_url: \"http://127.0.0.1:9000/cdr\"\n        cdr_url: \"http://127.0.0.1:9000/ctc-cdr\"\n        \
@@ -33,7 +33,7 @@ pub(super) async fn open() -> (World, Arc<FakeTalks>) {
     let document = documents::read("tenants.yaml", &text, world.folder.path(), &|_| None).unwrap();
     let operator = Operator::proven("test");
     apply(&world.app, &operator, &[document], Options::default()).await.unwrap();
-    let talks = FakeTalks::of(&world.app);
+    let talks = FakeConversations::of(&world.app);
     (world, talks)
 }
 
@@ -79,10 +79,14 @@ pub(super) async fn click(world: &World, sid: &str) -> Click {
 }
 
 /// Lets a conversation be connected, as whoever carries it would say.
-pub(super) async fn connected(world: &World, talks: &FakeTalks, sid: &str) -> TalkState {
+pub(super) async fn connected(
+    world: &World,
+    talks: &FakeConversations,
+    sid: &str,
+) -> LiveConversation {
     let click = click(world, sid).await;
     let at = click.created_at;
-    let leg = |party, call: &str, number: &str| TalkLeg {
+    let leg = |party, call: &str, number: &str| LiveLeg {
         party,
         call: CallId::new(call),
         number: number.to_owned(),
@@ -95,12 +99,12 @@ pub(super) async fn connected(world: &World, talks: &FakeTalks, sid: &str) -> Ta
         outcome: None,
     };
     let event = |seq, party, body| ConversationEvent { seq, at, party, body };
-    let state = TalkState {
+    let state = LiveConversation {
         conversation: click.conversation.clone(),
         request: click.request.clone(),
         application: click.application.clone(),
         started_at: at,
-        phase: TalkPhase::Connected,
+        phase: ConversationPhase::Connected,
         masked: click.masked,
         legs: vec![
             leg(Party::CALLER, click.caller_call.as_str(), "+8613800100001"),

@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use yunling_app::conversations::live::LiveStory;
-use yunling_app::ports::{Busy, NotAdded, TalkPhase, TalkState, Talks};
+use yunling_app::ports::{Busy, ConversationPhase, Conversations, LiveConversation, NotAdded};
 use yunling_app::requests::click_spec::{AdditionSpec, Side};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
 
 /// What was asked, and what is answered.
 #[derive(Default)]
-pub(crate) struct FakeTalks {
+pub(crate) struct FakeConversations {
     /// Said at every try.
     pub(crate) busy: Mutex<Option<Busy>>,
     /// Said once.
@@ -21,21 +21,21 @@ pub(crate) struct FakeTalks {
     pub(crate) cancelled: Mutex<Vec<String>>,
     pub(crate) added: Mutex<Vec<AdditionSpec>>,
     pub(crate) not_added: Mutex<Option<NotAdded>>,
-    pub(crate) states: Mutex<Vec<(String, TalkState)>>,
+    pub(crate) states: Mutex<Vec<(String, LiveConversation)>>,
     /// Of those in `states`, for as long as they run.
     pub(crate) stories: Mutex<Vec<LiveStory>>,
 }
 
-impl FakeTalks {
+impl FakeConversations {
     /// Installed in an application.
     pub(crate) fn of(app: &yunling_app::App) -> Arc<Self> {
         let talks = Arc::<Self>::default();
-        app.carry_talks(talks.clone());
+        app.set_conversations(talks.clone());
         talks
     }
 }
 
-impl Talks for FakeTalks {
+impl Conversations for FakeConversations {
     fn reserve(
         &self,
         _: &AccountId,
@@ -76,13 +76,21 @@ impl Talks for FakeTalks {
         })
     }
 
-    fn state(&self, account: &AccountId, conversation: &ConversationId) -> Option<TalkState> {
+    fn state(
+        &self,
+        account: &AccountId,
+        conversation: &ConversationId,
+    ) -> Option<LiveConversation> {
         let states = self.states.lock();
         let mut own = states.iter().filter(|(owner, _)| owner == account.as_str());
         own.find(|(_, state)| state.conversation == *conversation).map(|(_, state)| state.clone())
     }
 
-    fn phase(&self, account: &AccountId, conversation: &ConversationId) -> Option<TalkPhase> {
+    fn phase(
+        &self,
+        account: &AccountId,
+        conversation: &ConversationId,
+    ) -> Option<ConversationPhase> {
         self.state(account, conversation).map(|state| state.phase)
     }
 }

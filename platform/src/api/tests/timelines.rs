@@ -9,7 +9,7 @@ use yunling_store::attempts::platform_side::{Claim, claim_due};
 
 use super::ctc;
 use super::people::OWNER;
-use super::talks::FakeTalks;
+use super::talks::FakeConversations;
 use super::world::{ACCOUNT, TOKEN, World, basic, sample};
 
 fn path(id: &str) -> String {
@@ -137,7 +137,7 @@ async fn a_stream_ends_with_its_session() {
 #[tokio::test]
 async fn masked_numbers_stay_masked_in_stories_and_lists() {
     let world = World::open().await;
-    let talks = FakeTalks::of(&world.app);
+    let talks = FakeConversations::of(&world.app);
     let sid = ctc::clicked(&world, &json!({ "maskedCallee": true })).await;
     ctc::connected(&world, &talks, &sid).await;
     let now = world.app.clock().now();

@@ -2,7 +2,7 @@
 
 use poem::IntoResponse;
 use poem_openapi::Object;
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::IdKind;
 use yunling_domain::error_code::{MALFORMED_JSON, MISSING_APPLICATION, MISSING_PARAMETER};
 
@@ -39,7 +39,7 @@ impl Envelope {
     }
 
     /// Failure.
-    fn failure(refusal: &Refusal) -> Self {
+    fn failure(refusal: &AppError) -> Self {
         Self {
             status_code: refusal.code.surface.to_string(),
             statusmsg: statusmsg(refusal),
@@ -51,14 +51,14 @@ impl Envelope {
 }
 
 impl OfRefusal for Envelope {
-    fn of_refusal(refusal: &Refusal) -> Self {
+    fn of_refusal(refusal: &AppError) -> Self {
         Self::failure(refusal)
     }
 }
 
 /// In the style of the document's samples, `succ` and `missing contents`. `-5` and `-6` share theirs,
 /// as in the document; `errorCode` tells them apart.
-fn statusmsg(refusal: &Refusal) -> String {
+fn statusmsg(refusal: &AppError) -> String {
     let code = refusal.code;
     match (code.surface, &refusal.field) {
         (-1, _) => "authorization failed".to_owned(),
@@ -73,14 +73,14 @@ fn statusmsg(refusal: &Refusal) -> String {
 }
 
 /// A failure of a request that acts: it gets an identifier all the same.
-pub(super) fn refused_with_id<T: From<Envelope>>(app: &App, refusal: &Refusal) -> Answer<T> {
+pub(super) fn refused_with_id<T: From<Envelope>>(app: &App, refusal: &AppError) -> Answer<T> {
     let requestid = Some(app.ids().mint(IdKind::Request));
     let envelope = Envelope { requestid, ..Envelope::failure(refusal) };
     Answer::failed(envelope.into(), refusal)
 }
 
 /// The answer to whatever no operation has answered.
-pub(in crate::api) fn failure(app: &App, refusal: &Refusal) -> impl IntoResponse + use<> {
+pub(in crate::api) fn failure(app: &App, refusal: &AppError) -> impl IntoResponse + use<> {
     refused_with_id::<Envelope>(app, refusal)
 }
 
@@ -96,21 +96,21 @@ mod tests {
     fn statusmsg_is_in_the_style_of_the_samples() {
         let cases = [
             (
-                Refusal::field(MISSING_PARAMETER, "contents", "missing contents"),
+                AppError::field(MISSING_PARAMETER, "contents", "missing contents"),
                 "-4",
                 "missing contents",
             ),
-            (Refusal::field(BAD_NUMBER, "to", "expected a mobile"), "-4", "invalid to"),
-            (Refusal::field(MISSING_APPLICATION, "appid", "missing appid"), "-3", "missing appid"),
-            (Refusal::field(UNKNOWN_APPLICATION, "appid", "x"), "-3", "invalid appid"),
-            (Refusal::new(UNAUTHORIZED), "-1", "authorization failed"),
-            (Refusal::new(MALFORMED_JSON), "-2", "invalid json"),
-            (Refusal::new(BODY_TOO_LARGE), "-2", "body too large"),
-            (Refusal::new(METHOD_NOT_ALLOWED), "-4", "method not allowed"),
-            (Refusal::new(UNKNOWN_PATH), "-4", "unknown path"),
-            (Refusal::new(QUEUE_FULL), "-5", "call failed"),
-            (Refusal::new(INTERNAL), "-5", "call failed"),
-            (Refusal::new(ALL_TRUNKS_DOWN), "-6", "call failed"),
+            (AppError::field(BAD_NUMBER, "to", "expected a mobile"), "-4", "invalid to"),
+            (AppError::field(MISSING_APPLICATION, "appid", "missing appid"), "-3", "missing appid"),
+            (AppError::field(UNKNOWN_APPLICATION, "appid", "x"), "-3", "invalid appid"),
+            (AppError::new(UNAUTHORIZED), "-1", "authorization failed"),
+            (AppError::new(MALFORMED_JSON), "-2", "invalid json"),
+            (AppError::new(BODY_TOO_LARGE), "-2", "body too large"),
+            (AppError::new(METHOD_NOT_ALLOWED), "-4", "method not allowed"),
+            (AppError::new(UNKNOWN_PATH), "-4", "unknown path"),
+            (AppError::new(QUEUE_FULL), "-5", "call failed"),
+            (AppError::new(INTERNAL), "-5", "call failed"),
+            (AppError::new(ALL_TRUNKS_DOWN), "-6", "call failed"),
         ];
         for (refusal, status_code, said) in cases {
             let envelope = Envelope::failure(&refusal);

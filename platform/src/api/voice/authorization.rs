@@ -8,7 +8,7 @@ use poem::{Request, RequestBody, Result};
 use poem_openapi::registry::{MetaSecurityScheme, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use yunling_app::auth::{Granted, ScopeKind, SignedIn, authenticate_basic};
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 
 use crate::api::user_token::{self, SESSION, register_session};
 use crate::http::client_address;
@@ -21,7 +21,7 @@ pub(super) enum Authorization {
     /// The header as it came, and from where.
     Header(Option<String>, Option<IpAddr>),
     /// The access token of a user.
-    User(Result<SignedIn, Refusal>),
+    User(Result<SignedIn, AppError>),
 }
 
 impl Authorization {
@@ -33,7 +33,7 @@ impl Authorization {
         &self,
         app: &App,
         account: &str,
-    ) -> Result<Granted<S>, Refusal> {
+    ) -> Result<Granted<S>, AppError> {
         match self {
             Self::Header(header, address) => {
                 authenticate_basic(app, header.as_deref(), account, *address)?.grant()

@@ -5,7 +5,7 @@ use poem_openapi::OpenApi;
 use poem_openapi::param::Path;
 use yunling_app::auth::SendNotices;
 use yunling_app::notices::submit::NoticeRequest;
-use yunling_app::{App, Refusal, batches, notices, trace_context};
+use yunling_app::{App, AppError, batches, notices, trace_context};
 use yunling_domain::error_code::BAD_PARAMETER;
 
 use super::answer::{Envelope, refused_with_id};
@@ -80,7 +80,7 @@ impl BatchApi {
                 let taking = Box::pin(batches::submit(&app, &caller, request, envelope, &place));
                 departure.cuts_off(taking).await.unwrap_or_else(|| {
                     let detail = "the connection was closed before the answer";
-                    Err(Refusal::new(BAD_PARAMETER).with_detail(detail))
+                    Err(AppError::new(BAD_PARAMETER).with_detail(detail))
                 })
             }
             Err(refusal) => Err(refusal),

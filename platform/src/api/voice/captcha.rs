@@ -6,7 +6,7 @@ use poem_openapi::param::Path;
 use yunling_app::auth::SendNotices;
 use yunling_app::notices;
 use yunling_app::notices::captcha::CaptchaRequest;
-use yunling_app::{App, Refusal, trace_context};
+use yunling_app::{App, AppError, trace_context};
 use yunling_domain::error_code::{BODY_TOO_LARGE, MISSING_PARAMETER, VoiceSurface};
 
 use super::answer::Envelope;
@@ -90,7 +90,7 @@ impl CaptchaApi {
 const ACCEPTED: &str = "提交成功";
 
 /// A failure: no identifier is made for it (RESOLUTIONS, `requestid` in failures).
-fn refused(refusal: &Refusal) -> Answer<Envelope> {
+fn refused(refusal: &AppError) -> Answer<Envelope> {
     let envelope = Envelope {
         status_code: refusal.code.surface_on(VoiceSurface::Captcha).to_string(),
         statusmsg: statusmsg(refusal).to_owned(),
@@ -103,7 +103,7 @@ fn refused(refusal: &Refusal) -> Answer<Envelope> {
 }
 
 /// The document's words for each `statusCode`; `-2` is its sample's where a field is missing.
-fn statusmsg(refusal: &Refusal) -> &'static str {
+fn statusmsg(refusal: &AppError) -> &'static str {
     if refusal.code == MISSING_PARAMETER {
         return "缺少必要参数";
     }

@@ -2,7 +2,7 @@
 
 use chrono::NaiveDateTime;
 use chrono_tz::Tz;
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
 use yunling_domain::{ApplicationId, Micros, Number, RequestId};
 use yunling_store::calls::CallFilter;
@@ -26,14 +26,14 @@ impl CallQuery {
     ///
     /// # Errors
     /// `-4` for the first that is wrong.
-    pub(super) fn filter(self, zone: Tz) -> Result<CallFilter, Refusal> {
+    pub(super) fn filter(self, zone: Tz) -> Result<CallFilter, AppError> {
         let to = given(self.to).map(|text| number("to", &text)).transpose()?;
         let from = given(self.from).map(|text| number("from", &text)).transpose()?;
         let result = match given(self.result).as_deref() {
             None => None,
             Some("0") => Some(0),
             Some("1") => Some(1),
-            Some(_) => return Err(Refusal::field(BAD_PARAMETER, "result", "expected 0 or 1")),
+            Some(_) => return Err(AppError::field(BAD_PARAMETER, "result", "expected 0 or 1")),
         };
         Ok(CallFilter {
             to_number: to.map(|number| number.stored()),
@@ -57,7 +57,7 @@ impl CallQuery {
 pub(in crate::api) fn page(
     limit: Option<String>,
     cursor: Option<String>,
-) -> Result<PageRequest, Refusal> {
+) -> Result<PageRequest, AppError> {
     let limit = given(limit).map(|text| text.trim().parse().ok());
     paging::page(limit, given(cursor).as_deref())
 }
@@ -67,9 +67,9 @@ fn given(text: Option<String>) -> Option<String> {
     text.filter(|text| !text.is_empty())
 }
 
-fn number(field: &str, text: &str) -> Result<Number, Refusal> {
+fn number(field: &str, text: &str) -> Result<Number, AppError> {
     Number::parse_dialable(text)
-        .map_err(|error| Refusal::field(BAD_NUMBER, field, error.to_string()))
+        .map_err(|error| AppError::field(BAD_NUMBER, field, error.to_string()))
 }
 
 /// An instant, written as 14 digits in the account's zone.
@@ -80,12 +80,12 @@ pub(in crate::api) fn stamp(
     field: &str,
     text: Option<String>,
     zone: Tz,
-) -> Result<Option<Micros>, Refusal> {
+) -> Result<Option<Micros>, AppError> {
     let Some(text) = given(text) else {
         return Ok(None);
     };
     let wrong = || {
-        Refusal::field(
+        AppError::field(
             BAD_PARAMETER,
             field,
             "expected 14 digits, YYYYMMDDHHmmss, of a time that exists",

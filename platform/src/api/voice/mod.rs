@@ -14,7 +14,7 @@ use poem_openapi::{Object, OpenApi};
 use yunling_app::auth::{ReadCalls, SendNotices};
 use yunling_app::notices;
 use yunling_app::notices::submit::{Accepted, NoticeRequest};
-use yunling_app::{App, Refusal, cdrs, trace_context};
+use yunling_app::{App, AppError, cdrs, trace_context};
 use yunling_domain::{AccountId, ApplicationId, CallId, RequestId};
 
 use self::answer::{Envelope, refused_with_id};
@@ -80,7 +80,7 @@ macro_rules! answers {
         }
 
         impl OfRefusal for $name {
-            fn of_refusal(refusal: &Refusal) -> Self {
+            fn of_refusal(refusal: &AppError) -> Self {
                 Envelope::of_refusal(refusal).into()
             }
         }
@@ -183,7 +183,7 @@ impl VoiceApi {
         /// The `nextCursor` of the page before.
         cursor: Query<Option<String>>,
     ) -> Answer<NoticeAnswer> {
-        let outcome: Result<_, Refusal> = async {
+        let outcome: Result<_, AppError> = async {
             let caller = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
             let (id, zone) = (RequestId::new(requestid.0), zone(&app, caller.account()));
             let page = filter::page(limit.0, cursor.0)?;
@@ -221,7 +221,7 @@ impl VoiceApi {
         /// The `callid`.
         callid: Path<String>,
     ) -> Answer<CallAnswer> {
-        let outcome: Result<_, Refusal> = async {
+        let outcome: Result<_, AppError> = async {
             let caller = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
             let id = CallId::new(callid.0);
             let call = cdrs::get_call(&app, &caller, &id).await?;
@@ -271,7 +271,7 @@ impl VoiceApi {
         /// The `nextCursor` of the page before.
         cursor: Query<Option<String>>,
     ) -> Answer<CallsAnswer> {
-        let outcome: Result<_, Refusal> = async {
+        let outcome: Result<_, AppError> = async {
             let caller = authorization.grant::<ReadCalls>(&app, &account_sid.0)?;
             let zone = zone(&app, caller.account());
             let query = CallQuery {

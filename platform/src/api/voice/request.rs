@@ -7,7 +7,7 @@ use poem::{Body, Request, RequestBody, Result};
 use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::types::Type;
 use poem_openapi::{ApiExtractor, ApiExtractorType, Enum, ExtractParamOptions, Object};
-use yunling_app::Refusal;
+use yunling_app::AppError;
 
 use crate::api::body;
 use crate::api::scalar::{KeyRule, Text, Times};
@@ -26,7 +26,7 @@ impl<T, const LIMIT: usize> VoiceBody<T, LIMIT> {
     ///
     /// # Errors
     /// `-2`: it is too large or broke off.
-    pub(super) async fn read(self) -> Result<Vec<u8>, Refusal> {
+    pub(super) async fn read(self) -> Result<Vec<u8>, AppError> {
         body::read_json(self.0, LIMIT).await
     }
 }

@@ -15,7 +15,7 @@ use yunling_switch_contract as engine;
 
 pub(super) use keeper::{Keeper, Keeping};
 
-use super::anchor::Anchor;
+use crate::calls::runtime::anchor::Anchor;
 
 /// From now on the messages of this owner's legs are the conversation's.
 pub(super) fn open(

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use serde_json::{Value, json};
-use yunling_app::ports::{TalkState, Talks};
+use yunling_app::ports::{Conversations, LiveConversation};
 use yunling_app::requests::click_spec::{AdditionSpec, ClickSpec, Side, VoiceNames};
 use yunling_domain::conversation::{Record, Ringback};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, IdKind, Number, RequestId};
@@ -131,15 +131,15 @@ impl Exchange {
         AccountId::new(ACCOUNT)
     }
 
-    pub(super) fn talks(&self) -> &dyn Talks {
-        self.rig.app.talks().expect("the rig has the calls role")
+    pub(super) fn conversations(&self) -> &dyn Conversations {
+        self.rig.app.conversations().expect("the rig has the calls role")
     }
 
     /// Reserves a line and stores a click, as the API does.
     pub(super) async fn click(&self, spec: &ClickSpec) -> Clicked {
         let clicked = self.prepare();
         let application = ApplicationId::new(APPLICATION);
-        self.talks()
+        self.conversations()
             .reserve(&Self::account(), &application, &clicked.conversation, &spec.caller)
             .expect("a line is free");
         self.store(&clicked, spec).await;
@@ -286,11 +286,11 @@ impl Exchange {
     pub(super) async fn shows(
         &self,
         clicked: &Clicked,
-        wanted: impl Fn(&TalkState) -> bool,
-    ) -> TalkState {
+        wanted: impl Fn(&LiveConversation) -> bool,
+    ) -> LiveConversation {
         self.rig
             .until("a state of a live conversation", async || {
-                self.talks().state(&Self::account(), &clicked.conversation).filter(&wanted)
+                self.conversations().state(&Self::account(), &clicked.conversation).filter(&wanted)
             })
             .await
     }

@@ -1,4 +1,4 @@
-//! The shell with a scripted engine: a real store, a real app, and an engine that does as a test
+//! The context with a scripted engine: a real store, a real app, and an engine that does as a test
 //! says. What needs SIP is tested from outside.
 
 mod exchange;
@@ -182,7 +182,7 @@ fn every_termination_of_the_engine_has_its_like() {
         q850: Some(17),
         text: "Busy Here".to_owned(),
     };
-    assert_eq!(super::map::termination(&ended), expected);
+    assert_eq!(crate::calls::engine::map::termination(&ended), expected);
 }
 
 #[tokio::test]

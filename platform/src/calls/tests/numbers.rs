@@ -12,10 +12,11 @@ use yunling_store::attempts::{self, Attempt, AttemptState};
 use yunling_store::{BULK_ROWS, ConnectionTrait as _, Lane};
 use yunling_switch_contract as engine;
 
-use super::super::put_back::put_back;
-use super::super::recovery::{self, Doubtful};
 use super::obliging;
 use super::rig::{self, ACCOUNT, APPLICATION, Rig, Script};
+use crate::calls::cluster::recovery;
+use crate::calls::cluster::recovery::Doubtful;
+use crate::calls::dispatch::requeue::requeue;
 
 /// Phones of 138… ring for ever; those of 139… answer and hear the notice to its end.
 fn half_obliging(command: &engine::Command) -> Vec<engine::EventKind> {
@@ -199,9 +200,9 @@ async fn a_call_that_was_taken_over_unawares_is_ended_by_a_later_look() {
     for (node, ours, left) in [("10009", 0, 1), ("10000", 1, 0), ("10000", 0, 0)] {
         execute(&rig, format!("UPDATE attempt SET node = '{node}' WHERE call_id = '{ringing}'"))
             .await;
-        let settled = recovery::settle(rig.shell(), &mut doubtful).await.expect("a read");
+        let settled = recovery::settle(rig.context(), &mut doubtful).await.expect("a read");
         assert_eq!((settled.len(), doubtful.len()), (ours, left), "{node}");
-        recovery::end_all(rig.shell(), settled).await;
+        recovery::end_all(rig.context(), settled).await;
     }
     assert_eq!(rig.record_of(&ringing).await.result, 1);
     assert!(rig.script.dials().is_empty());
@@ -220,7 +221,7 @@ async fn a_call_that_was_noted_as_dialled_and_never_left_is_ended_without_a_look
         .await;
     // The database did note it, and said that it had not.
     execute(&rig, format!("UPDATE attempt SET invited_at = 1 WHERE call_id = '{call}'")).await;
-    put_back(rig.shell(), row).await;
+    requeue(rig.context(), row).await;
     let record = rig.record_of(&call).await;
     assert_eq!(
         (record.result, record.reason, record.fault.as_deref()),

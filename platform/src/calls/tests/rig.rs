@@ -28,8 +28,8 @@ use yunling_switch_contract::{
     TrunkPlan,
 };
 
-use crate::calls::shell::Shell;
-use crate::calls::{Calls, Routes};
+use crate::calls::context::CallContext;
+use crate::calls::{Calls, EventRouter};
 use crate::clock::{SystemClock, SystemRandom};
 use crate::ports::{Minting, Pokes, Watchers};
 
@@ -61,7 +61,7 @@ pub(super) struct Script {
     kept: Mutex<Vec<Vec<TrunkPlan>>>,
     pub(super) most_at_once: AtomicUsize,
     up: Mutex<std::collections::HashMap<LegId, Owner>>,
-    sink: Mutex<Option<Arc<Routes>>>,
+    sink: Mutex<Option<Arc<EventRouter>>>,
     commanded: Notify,
 }
 
@@ -230,7 +230,7 @@ impl Rig {
         limits: &Limits,
     ) -> Self {
         let (app, pokes) = app(&folder, limits).await;
-        let routes = Arc::new(Routes::default());
+        let routes = Arc::new(EventRouter::default());
         let script = Arc::new(script);
         *script.sink.lock() = Some(Arc::clone(&routes));
         let node = app.settings().node.0;
@@ -240,8 +240,8 @@ impl Rig {
     }
 
     /// What the conversations of the node share.
-    pub(super) fn shell(&self) -> &Shell {
-        &self.calls.shell
+    pub(super) fn context(&self) -> &CallContext {
+        &self.calls.context
     }
 
     /// Changes the documents: the first text by the second.

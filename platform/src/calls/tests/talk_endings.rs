@@ -1,7 +1,7 @@
 //! Every way in which a click-to-call conversation can end: byeType, endedBy and causes, in its
 //! callback and in its rows.
 
-use yunling_app::ports::TalkPhase;
+use yunling_app::ports::ConversationPhase;
 use yunling_app::requests::click_spec::ClickSpec;
 use yunling_store::attempts;
 use yunling_store::attempts::AttemptState;
@@ -138,11 +138,11 @@ async fn play(exchange: &Exchange, case: &Case) {
     let account = Exchange::account();
     for step in case.steps {
         match *step {
-            "cancel" => exchange.talks().cancel(&account, &clicked.conversation),
+            "cancel" => exchange.conversations().cancel(&account, &clicked.conversation),
             "connected" => {
                 exchange.hears(CALLER, &[CALLEE]).await;
                 exchange.hears(CALLEE, &[CALLER]).await;
-                exchange.shows(&clicked, |state| state.phase == TalkPhase::Connected).await;
+                exchange.shows(&clicked, |state| state.phase == ConversationPhase::Connected).await;
             }
             "three" => {
                 exchange.hears(CALLER, &[CALLEE, THIRD]).await;
@@ -150,7 +150,8 @@ async fn play(exchange: &Exchange, case: &Case) {
                 exchange.hears(THIRD, &[CALLER, CALLEE]).await;
             }
             "add" => {
-                let added = exchange.talks().add(&account, &clicked.conversation, third()).await;
+                let added =
+                    exchange.conversations().add(&account, &clicked.conversation, third()).await;
                 added.unwrap_or_else(|refusal| panic!("{}: {refusal:?}", case.name));
             }
             other => {
@@ -183,9 +184,9 @@ async fn play(exchange: &Exchange, case: &Case) {
     assert!(rows.iter().all(|row| row.state == AttemptState::Ended), "{}: {rows:?}", case.name);
     assert!(
         exchange
-            .talks()
+            .conversations()
             .state(&account, &clicked.conversation)
-            .is_none_or(|state| state.phase == TalkPhase::Ending)
+            .is_none_or(|state| state.phase == ConversationPhase::Ending)
     );
 }
 

@@ -79,7 +79,11 @@ async fn a_leg_that_had_left_before_a_crash_keeps_what_it_came_to() {
         let clicked = exchange.click(&plain()).await;
         talks(exchange, &clicked).await;
         let account = Exchange::account();
-        exchange.talks().add(&account, &clicked.conversation, third()).await.expect("added");
+        exchange
+            .conversations()
+            .add(&account, &clicked.conversation, third())
+            .await
+            .expect("added");
         exchange.happens(THIRD, "rings").await;
         exchange.happens(THIRD, "rejects 480").await;
         rows(exchange, &clicked, "a leg that left", |rows| {
@@ -116,7 +120,7 @@ async fn a_leg_that_was_refused_before_a_crash_is_not_forgotten() {
         // The other trunk's only line.
         let (account, held) = (Exchange::account(), exchange.prepare());
         let application = ApplicationId::new(APPLICATION);
-        let talks = exchange.talks();
+        let talks = exchange.conversations();
         let reserved = talks.reserve(&account, &application, &held.conversation, &side(CALLER));
         reserved.expect("the second line is free");
         // Who hears why the conversation fails keeps it up.

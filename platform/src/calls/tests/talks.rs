@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use serde_json::Value;
-use yunling_app::ports::{Busy, NotAdded, TalkPhase};
+use yunling_app::ports::{Busy, ConversationPhase, NotAdded};
 use yunling_app::requests::click_spec::ClickSpec;
 use yunling_domain::ApplicationId;
 use yunling_domain::conversation::{AddRefusal, Record, Ringback, Segment};
@@ -126,7 +126,7 @@ async fn a_minute_before_the_end_all_are_told() {
         let leg = exchange.leg(number).await;
         assert_eq!(exchange.last_play(&leg).await.mode, PlayMode::Over, "{number}");
     }
-    exchange.talks().cancel(&Exchange::account(), &clicked.conversation);
+    exchange.conversations().cancel(&Exchange::account(), &clicked.conversation);
     exchange.ended(&clicked).await;
     let story = story(&exchange, &clicked.conversation).await;
     let at = |wanted: fn(&EventBody) -> bool| {
@@ -144,18 +144,18 @@ async fn third_parties_are_taken_one_at_a_time() {
     let exchange = Exchange::open().await;
     let account = Exchange::account();
     let clicked = exchange.click(&plain()).await;
-    let add = |spec| exchange.talks().add(&account, &clicked.conversation, spec);
+    let add = |spec| exchange.conversations().add(&account, &clicked.conversation, spec);
     let refused = |refusal| Err(NotAdded::Refused(refusal));
     exchange.leg(CALLER).await;
     assert_eq!(add(third()).await, refused(AddRefusal::NotBridged));
     exchange.happens(CALLER, "answers").await;
     exchange.happens(CALLEE, "answers").await;
-    exchange.shows(&clicked, |state| state.phase == TalkPhase::Connected).await;
+    exchange.shows(&clicked, |state| state.phase == ConversationPhase::Connected).await;
     let stranger = yunling_domain::AccountId::new("other");
-    let foreign = exchange.talks().add(&stranger, &clicked.conversation, third()).await;
+    let foreign = exchange.conversations().add(&stranger, &clicked.conversation, third()).await;
     assert_eq!(foreign, Err(NotAdded::Unknown));
-    assert!(exchange.talks().state(&stranger, &clicked.conversation).is_none());
-    exchange.talks().cancel(&stranger, &clicked.conversation);
+    assert!(exchange.conversations().state(&stranger, &clicked.conversation).is_none());
+    exchange.conversations().cancel(&stranger, &clicked.conversation);
     let closed =
         yunling_app::requests::click_spec::AdditionSpec { callee: side("12306"), ..third() };
     assert!(matches!(add(closed).await, Err(NotAdded::Busy(Busy::Refused { .. }))));
@@ -170,9 +170,9 @@ async fn third_parties_are_taken_one_at_a_time() {
     assert_eq!(add(third()).await, refused(AddRefusal::AlreadyThree));
     exchange.happens(THIRD, "leaves").await;
     exchange.hears(CALLER, &[CALLEE]).await;
-    exchange.shows(&clicked, |state| state.phase == TalkPhase::Connected).await;
+    exchange.shows(&clicked, |state| state.phase == ConversationPhase::Connected).await;
     add(third()).await.expect("two are left");
-    exchange.talks().cancel(&account, &clicked.conversation);
+    exchange.conversations().cancel(&account, &clicked.conversation);
     exchange.ended(&clicked).await;
     assert_eq!(exchange.records(&clicked).await.len(), 4);
 }
@@ -188,12 +188,16 @@ async fn no_leg_goes_out_without_a_line() {
     let clicked = exchange.click(&plain()).await;
     exchange.happens(CALLER, "answers").await;
     exchange.happens(CALLEE, "answers").await;
-    exchange.shows(&clicked, |state| state.phase == TalkPhase::Connected).await;
+    exchange.shows(&clicked, |state| state.phase == ConversationPhase::Connected).await;
     let second = exchange.prepare();
-    let refused =
-        exchange.talks().reserve(&account, &application, &second.conversation, &side(CALLER));
+    let refused = exchange.conversations().reserve(
+        &account,
+        &application,
+        &second.conversation,
+        &side(CALLER),
+    );
     assert!(matches!(refused, Err(Busy::Limit(_))), "{refused:?}");
-    let added = exchange.talks().add(&account, &clicked.conversation, third()).await;
+    let added = exchange.conversations().add(&account, &clicked.conversation, third()).await;
     assert!(matches!(added, Err(NotAdded::Busy(Busy::Limit(_)))), "{added:?}");
     // A row whose reservation is gone is ended at once.
     exchange.store(&second, &plain()).await;
@@ -211,12 +215,12 @@ async fn no_leg_goes_out_without_a_line() {
     exchange.rig.script.wait_for_dials(3).await;
     let held = exchange.prepare();
     let reserved =
-        exchange.talks().reserve(&account, &application, &held.conversation, &side(CALLER));
+        exchange.conversations().reserve(&account, &application, &held.conversation, &side(CALLER));
     reserved.expect("the second line is free");
     exchange.happens(CALLER, "answers").await;
     exchange.happens(CALLER, "heard").await;
     exchange.ended(&other).await;
-    exchange.talks().release(&held.conversation);
+    exchange.conversations().release(&held.conversation);
     let records = exchange.records(&other).await;
     assert_eq!((records.len(), records[1].cause.as_str()), (2, "failed"));
     assert_eq!(records[1].fault.as_deref(), Some("platform"));
@@ -232,7 +236,7 @@ async fn no_leg_goes_out_without_a_line() {
 async fn a_click_that_is_cancelled_before_it_starts_dials_nobody() {
     let exchange = Exchange::open().await;
     let clicked = exchange.prepare();
-    exchange.talks().cancel(&Exchange::account(), &clicked.conversation);
+    exchange.conversations().cancel(&Exchange::account(), &clicked.conversation);
     exchange.store(&clicked, &plain()).await;
     let talk = exchange.ended(&clicked).await;
     assert_eq!((talk.bye_type.number(), talk.ended_by.as_str()), (0, "api"));
@@ -276,8 +280,8 @@ async fn a_talk_whose_row_is_marked_is_ended() {
     assert!(marked.await.expect("a write"), "it runs");
     let talk = exchange.ended(&clicked).await;
     assert_eq!((talk.bye_type.number(), talk.ended_by.as_str()), (3, "api"));
-    let phase = exchange.talks().phase(&Exchange::account(), &other.conversation);
-    assert_eq!(phase, Some(TalkPhase::Caller), "the other goes on");
+    let phase = exchange.conversations().phase(&Exchange::account(), &other.conversation);
+    assert_eq!(phase, Some(ConversationPhase::Caller), "the other goes on");
 }
 
 /// RESOLUTIONS, failover: only before any 18x; every trunk is tried with the same leg.
@@ -324,9 +328,9 @@ async fn a_recorded_talk_says_where_its_recording_is() {
     };
     let recording = exchange.rig.script.wait_for("a recording", recordings).await;
     assert_eq!((recording.left, recording.right), (vec![caller.clone()], vec![callee.clone()]));
-    exchange.shows(&clicked, |state| state.phase == TalkPhase::Connected).await;
+    exchange.shows(&clicked, |state| state.phase == ConversationPhase::Connected).await;
     let account = Exchange::account();
-    exchange.talks().add(&account, &clicked.conversation, third()).await.expect("added");
+    exchange.conversations().add(&account, &clicked.conversation, third()).await.expect("added");
     let added = exchange.leg(THIRD).await;
     let with_third = |commands: &[Command]| {
         recordings(commands).filter(|recording| recording.right == [callee.clone(), added.clone()])

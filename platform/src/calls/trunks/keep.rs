@@ -7,8 +7,8 @@ use yunling_app::config::directory::Directory;
 use yunling_domain::trunk_health::TrunkState;
 use yunling_switch_contract::{Engine, TrunkPlan};
 
-use super::super::trunk;
 use super::show_up;
+use super::trunk;
 
 /// Follows the configuration until it is dropped.
 pub(in super::super) async fn keep(app: App, engine: Arc<dyn Engine>) {

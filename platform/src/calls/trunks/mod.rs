@@ -2,6 +2,7 @@
 //! to the log, to the figures, and to the calls that wait for a trunk.
 
 mod keep;
+pub(super) mod trunk;
 
 use std::sync::Arc;
 
@@ -13,15 +14,16 @@ use yunling_switch_contract::{EventKind, TrunkEvent, TrunkTrace};
 
 pub(super) use keep::keep;
 
-use super::{map, sip_trace};
+use super::sip_trace;
+use crate::calls::engine::map;
 
 /// The desk that hears of trunks.
 #[derive(Debug, Clone)]
-pub(crate) struct TrunkDesk {
+pub(crate) struct TrunkMonitor {
     app: App,
 }
 
-impl TrunkDesk {
+impl TrunkMonitor {
     /// Tells `app`.
     pub(crate) fn new(app: App) -> Self {
         Self { app }

@@ -4,7 +4,7 @@ use super::access_token::{self, Unfit};
 use super::{end, signing_keys};
 use crate::auth::SignedIn;
 use crate::config::directory::User;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::sync::Arc;
 use yunling_domain::AccountId;
 use yunling_domain::error_code::{SESSION_ENDED, UNAUTHORIZED};
@@ -16,14 +16,14 @@ use yunling_store::sessions::platform_side;
 /// # Errors
 /// `UNAUTHORIZED`: it is none of ours; `SESSION_ENDED`: it has expired, its session was ended, or its
 /// user may not sign in any more.
-pub async fn check(app: &App, token: &str) -> Result<SignedIn, Refusal> {
-    let ended = || Refusal::new(SESSION_ENDED);
+pub async fn check(app: &App, token: &str) -> Result<SignedIn, AppError> {
+    let ended = || AppError::new(SESSION_ENDED);
     let now = app.clock().now();
     let known = signing_keys::that_hold(app, key_name(token).as_deref()).await?;
     let holder = access_token::read(&known.keys, token, now).map_err(|unfit| match unfit {
         Unfit::Expired => ended(),
         Unfit::UnknownKey | Unfit::Forged => {
-            Refusal::new(UNAUTHORIZED).with_detail("the access token is not valid")
+            AppError::new(UNAUTHORIZED).with_detail("the access token is not valid")
         }
     })?;
     if !is_live(app, &holder.session).await? {
@@ -59,7 +59,7 @@ pub(crate) async fn look_again(
 }
 
 async fn is_live(app: &App, session: &str) -> Result<bool, StoreError> {
-    let (desk, now) = (app.sign_in_desk(), app.clock().now());
+    let (desk, now) = (app.sign_in_context(), app.clock().now());
     if let Some(is_live) = desk.is_live(session, now) {
         return Ok(is_live);
     }

@@ -1,7 +1,7 @@
 //! Signs out.
 
 use crate::auth::SignedIn;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::audit::{self, AuditEntry};
@@ -13,12 +13,12 @@ use yunling_store::{Lane, StoreError};
 ///
 /// # Errors
 /// `NOT_FOUND` where the user has no such session that is not over.
-pub async fn end(app: &App, signed_in: &SignedIn, id: &str) -> Result<(), Refusal> {
+pub async fn end(app: &App, signed_in: &SignedIn, id: &str) -> Result<(), AppError> {
     let now = app.clock().now();
     let user = &signed_in.user;
     let own = sessions::list(app.store().reader(), &user.account, &user.email, now).await?;
     let session = own.into_iter().find(|session| session.id == id).ok_or_else(|| {
-        Refusal::new(NOT_FOUND).with_detail("you have no session with this id that is not over")
+        AppError::new(NOT_FOUND).with_detail("you have no session with this id that is not over")
     })?;
     write(app, session, &signed_in.who(), json!({})).await?;
     Ok(())
@@ -60,6 +60,6 @@ async fn write(
             })
         })
         .await?;
-    app.sign_in_desk().learn(&id, false, now);
+    app.sign_in_context().learn(&id, false, now);
     Ok(())
 }

@@ -1,6 +1,6 @@
 use crate::auth::{Scope, Scopes, SignedIn};
 use crate::config::documents::Role;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::AccountId;
 use yunling_store::user_facts;
 
@@ -27,7 +27,7 @@ pub struct Me {
 ///
 /// # Errors
 /// Those of the database.
-pub async fn me(app: &App, signed_in: &SignedIn) -> Result<Me, Refusal> {
+pub async fn me(app: &App, signed_in: &SignedIn) -> Result<Me, AppError> {
     let user = &signed_in.user;
     let facts = user_facts::get(app.store().reader(), &user.account, &user.email).await?;
     let account = app.directory().account(&user.account).cloned();

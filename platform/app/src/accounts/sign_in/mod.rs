@@ -5,7 +5,7 @@
 
 mod access_token;
 mod check;
-mod desk;
+mod context;
 mod end;
 mod list;
 mod me;
@@ -23,7 +23,7 @@ mod totp;
 
 pub use check::check;
 pub(crate) use check::{entitled, look_again};
-pub(crate) use desk::SignInDesk;
+pub(crate) use context::SignInContext;
 pub use end::end;
 pub use list::list;
 pub use me::{Me, me};

@@ -8,7 +8,7 @@ use crate::accounts::users::{is_backed, join_invited};
 use crate::config::documents::Email;
 use crate::config::settings::OidcProvider;
 use crate::secrets::{Plain, Sealed};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use aws_lc_rs::digest::{SHA256, digest};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64URL;
@@ -89,10 +89,10 @@ pub fn begin(
     provider: &OidcProvider,
     metadata: &Metadata,
     account: Option<String>,
-) -> Result<Begun, Refusal> {
+) -> Result<Begun, AppError> {
     if metadata.issuer.trim_end_matches('/') != provider.issuer() {
         let detail = format!("the provider calls itself {}", metadata.issuer);
-        return Err(Refusal::new(PROVIDER_REFUSED).with_detail(detail));
+        return Err(AppError::new(PROVIDER_REFUSED).with_detail(detail));
     }
     let fresh = || {
         let mut bytes = [0; 32];
@@ -101,7 +101,7 @@ pub fn begin(
     };
     let (state, nonce, verifier) = (fresh(), fresh(), fresh());
     let mut url = url::Url::parse(&metadata.authorization_endpoint).map_err(|error| {
-        Refusal::new(PROVIDER_REFUSED).with_detail(format!("authorization_endpoint: {error}"))
+        AppError::new(PROVIDER_REFUSED).with_detail(format!("authorization_endpoint: {error}"))
     })?;
     url.query_pairs_mut()
         .append_pair("response_type", "code")
@@ -116,7 +116,7 @@ pub fn begin(
     let attempt = Attempt { state, nonce, verifier, account, until };
     let text = serde_json::to_string(&attempt).map_err(|error| {
         tracing::error!(%error, "a sign-in by a provider cannot be sealed");
-        Refusal::new(INTERNAL)
+        AppError::new(INTERNAL)
     })?;
     let sealed = app.keyring().seal(&place(provider), &Plain::new(text), app.random());
     Ok(Begun { url: url.into(), kept: sealed.as_stored().to_owned() })
@@ -131,13 +131,13 @@ pub fn resume(
     provider: &OidcProvider,
     kept: &str,
     state: &str,
-) -> Result<Attempt, Refusal> {
+) -> Result<Attempt, AppError> {
     let text = app.keyring().unseal(&place(provider), &Sealed::of_stored(kept)).ok();
     let attempt = text.and_then(|text| serde_json::from_str::<Attempt>(text.expose()).ok());
     let is_it = |attempt: &Attempt| attempt.state == state && app.clock().now() < attempt.until;
     attempt.filter(is_it).ok_or_else(|| {
         let detail = "this browser has not begun to sign in here, or too long ago: begin again";
-        Refusal::new(PROVIDER_REFUSED).with_detail(detail)
+        AppError::new(PROVIDER_REFUSED).with_detail(detail)
     })
 }
 
@@ -153,8 +153,8 @@ pub async fn finish(
     attempt: &Attempt,
     id_token: &str,
     client: &Client,
-) -> Result<Opened, Refusal> {
-    let refused = |detail: &str| Refusal::new(PROVIDER_REFUSED).with_detail(detail);
+) -> Result<Opened, AppError> {
+    let refused = |detail: &str| AppError::new(PROVIDER_REFUSED).with_detail(detail);
     let rules = Rules {
         issuer: &metadata.issuer,
         client_id: &provider.client_id,
@@ -166,7 +166,7 @@ pub async fn finish(
     let [account] = accounts.as_slice() else {
         return Err(match accounts.len() {
             0 => refused(&format!("nobody here has the address {email}: ask for an invitation")),
-            _ => Refusal::new(CHOOSE_ACCOUNT),
+            _ => AppError::new(CHOOSE_ACCOUNT),
         });
     };
     let user = entitled(app, account, &email)
@@ -179,7 +179,7 @@ async fn accounts_of(
     app: &App,
     email: &str,
     chosen: Option<&str>,
-) -> Result<Vec<yunling_domain::AccountId>, Refusal> {
+) -> Result<Vec<yunling_domain::AccountId>, AppError> {
     let fits = |account: &yunling_domain::AccountId| {
         chosen.is_none_or(|chosen| chosen == account.as_str())
     };

@@ -7,7 +7,7 @@ use super::{Me, me};
 use crate::auth::SignedIn;
 use crate::config::directory::User;
 use crate::secrets::Plain;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use std::sync::Arc;
 use yunling_domain::Micros;
@@ -69,7 +69,7 @@ pub(crate) async fn open(
     user: &Arc<User>,
     client: &Client,
     by: &'static str,
-) -> Result<Opened, Refusal> {
+) -> Result<Opened, AppError> {
     let now = app.clock().now();
     let mut id = [0; 16];
     app.random().fill(&mut id);
@@ -117,7 +117,7 @@ pub(crate) async fn open(
         })
         .await?;
     for session in ended {
-        app.sign_in_desk().learn(&session, false, now);
+        app.sign_in_context().learn(&session, false, now);
     }
     with_access(app, &signed_in, token, refresh_until).await
 }
@@ -128,7 +128,7 @@ pub(super) async fn with_access(
     signed_in: &SignedIn,
     refresh_token: Plain,
     refresh_until: Micros,
-) -> Result<Opened, Refusal> {
+) -> Result<Opened, AppError> {
     let holder = Holder {
         account: signed_in.user.account.to_string(),
         email: signed_in.user.email.to_string(),
@@ -138,7 +138,7 @@ pub(super) async fn with_access(
     let issued = access_token::issue(&key, &holder, app.clock().now());
     let (access_token, expires_at) = issued.map_err(|error| {
         tracing::error!(%error, "an access token cannot be signed");
-        Refusal::new(INTERNAL)
+        AppError::new(INTERNAL)
     })?;
     let me = me(app, signed_in).await?;
     Ok(Opened { access_token, expires_at, refresh_token, refresh_until, me })

@@ -7,7 +7,7 @@ use crate::auth::AuthFailure;
 use crate::config::directory::User;
 use crate::config::documents::Email;
 use crate::secrets::{PasswordHash, Plain};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -55,7 +55,7 @@ pub enum Answer {
 /// # Errors
 /// `SIGN_IN_REFUSED`: whether the address or the password is wrong is not told, neither by the answer
 /// nor by the time that it takes; `SECOND_FACTOR_REQUIRED`; `TOO_MANY_SIGN_INS`; `ACCOUNT_SUSPENDED`.
-pub async fn with_password(app: &App, wish: &Wish, client: &Client) -> Result<Answer, Refusal> {
+pub async fn with_password(app: &App, wish: &Wish, client: &Client) -> Result<Answer, AppError> {
     let directory = app.directory();
     let email = match wish.email.parse::<Email>() {
         Ok(email) => email.to_string(),
@@ -73,7 +73,7 @@ pub async fn with_password(app: &App, wish: &Wish, client: &Client) -> Result<An
     }
     // Whatever comes now, nobody has guessed: consoles ask for the code only after this. How often a code
     // may be guessed is counted apart.
-    app.sign_in_desk().throttle().forgive(&tries);
+    app.sign_in_context().throttle().forgive(&tries);
     let [user] = users.as_slice() else {
         let choice = |user: &Arc<User>| AccountChoice {
             account: user.account.clone(),
@@ -101,13 +101,13 @@ pub(crate) async fn confirm(
     password: Plain,
     client: &Client,
     field: &'static str,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     let tries = tries(&user.email, client);
     take_try(app, &tries)?;
     if who_has(app, vec![Arc::clone(user)], password).await?.is_empty() {
-        return Err(Refusal::field(SIGN_IN_REFUSED, field, "this is not your password"));
+        return Err(AppError::field(SIGN_IN_REFUSED, field, "this is not your password"));
     }
-    app.sign_in_desk().throttle().forgive(&tries);
+    app.sign_in_context().throttle().forgive(&tries);
     Ok(())
 }
 
@@ -115,7 +115,7 @@ pub(crate) async fn confirm(
 ///
 /// # Errors
 /// `TOO_MANY_SIGN_INS`.
-pub(crate) fn take_link(app: &App, email: &str, client: &Client) -> Result<(), Refusal> {
+pub(crate) fn take_link(app: &App, email: &str, client: &Client) -> Result<(), AppError> {
     let place = (format!("place\n{}", place(client)), OF_PLACE);
     take_try(app, &[(format!("mailbox\n{email}"), OF_MAILBOX), place])
 }
@@ -134,14 +134,14 @@ fn place(client: &Client) -> String {
     }
 }
 
-fn take_try(app: &App, tries: &[(String, Rule)]) -> Result<(), Refusal> {
-    let taken = app.sign_in_desk().throttle().take(tries, app.clock().now());
-    taken.map_err(|wait_s| Refusal::new(TOO_MANY_SIGN_INS).retry_after(wait_s))
+fn take_try(app: &App, tries: &[(String, Rule)]) -> Result<(), AppError> {
+    let taken = app.sign_in_context().throttle().take(tries, app.clock().now());
+    taken.map_err(|wait_s| AppError::new(TOO_MANY_SIGN_INS).retry_after(wait_s))
 }
 
 /// Notes the refusal for whoever has this address as a user; of nobody's for the platform, so that it
 /// takes as long.
-async fn refused(app: &App, email: &str, client: &Client) -> Refusal {
+async fn refused(app: &App, email: &str, client: &Client) -> AppError {
     let (directory, now) = (app.directory(), app.clock().now());
     let mut accounts: Vec<_> =
         directory.users(email).iter().map(|user| user.account.clone()).collect();
@@ -171,7 +171,7 @@ async fn refused(app: &App, email: &str, client: &Client) -> Refusal {
     if let Err(error) = written {
         tracing::warn!(%error, "a refused sign-in is not in the audit log");
     }
-    Refusal::new(SIGN_IN_REFUSED)
+    AppError::new(SIGN_IN_REFUSED)
 }
 
 /// Those of these users whose password this is. Where there is nobody a password is compared all the
@@ -180,7 +180,7 @@ async fn who_has(
     app: &App,
     users: Vec<Arc<User>>,
     password: Plain,
-) -> Result<Vec<Arc<User>>, Refusal> {
+) -> Result<Vec<Arc<User>>, AppError> {
     let compare = move || {
         if users.is_empty() {
             PasswordHash::of_nobody().matches(&password);
@@ -195,7 +195,7 @@ async fn who_has(
 }
 
 /// Hashes a password that somebody has chosen.
-pub(crate) async fn hash(app: &App, password: Plain) -> Result<PasswordHash, Refusal> {
+pub(crate) async fn hash(app: &App, password: Plain) -> Result<PasswordHash, AppError> {
     let random = app.clone();
     hashing(app, move || PasswordHash::of(&password, random.random())).await
 }
@@ -205,11 +205,11 @@ pub(crate) async fn hash(app: &App, password: Plain) -> Result<PasswordHash, Ref
 async fn hashing<T: Send + 'static>(
     app: &App,
     work: impl FnOnce() -> T + Send + 'static,
-) -> Result<T, Refusal> {
+) -> Result<T, AppError> {
     let failed = |error: &dyn std::fmt::Display| {
         tracing::error!(%error, "a password cannot be hashed");
-        Refusal::new(INTERNAL)
+        AppError::new(INTERNAL)
     };
-    let _place = app.sign_in_desk().hashing.acquire().await.map_err(|error| failed(&error))?;
+    let _place = app.sign_in_context().hashing.acquire().await.map_err(|error| failed(&error))?;
     tokio::task::spawn_blocking(work).await.map_err(|error| failed(&error))
 }

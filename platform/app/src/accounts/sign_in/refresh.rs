@@ -6,7 +6,7 @@ use super::open::{end_of, stored_hash, with_access};
 use super::refresh_token::{self, RefreshToken, Standing, standing};
 use crate::auth::SignedIn;
 use crate::secrets::Plain;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::SESSION_ENDED;
 use yunling_store::Lane;
 use yunling_store::sessions::{self, platform_side};
@@ -18,8 +18,8 @@ const LOOKS: u32 = 3;
 ///
 /// # Errors
 /// `SESSION_ENDED`: the token is none, or its session is over.
-pub async fn refresh(app: &App, shown: &Plain) -> Result<Opened, Refusal> {
-    let ended = || Refusal::new(SESSION_ENDED);
+pub async fn refresh(app: &App, shown: &Plain) -> Result<Opened, AppError> {
+    let ended = || AppError::new(SESSION_ENDED);
     let key = refresh_token::key(app);
     let token = RefreshToken::read(shown, &key).ok_or_else(ended)?;
     let hashes: Vec<_> =

@@ -6,7 +6,7 @@ use super::{Client, totp};
 use crate::auth::SignedIn;
 use crate::config::directory::User;
 use crate::secrets::{Plain, Sealed};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::AccountId;
 use yunling_domain::error_code::{
@@ -46,7 +46,7 @@ pub async fn begin(
     signed_in: &SignedIn,
     password: Plain,
     client: &Client,
-) -> Result<Begun, Refusal> {
+) -> Result<Begun, AppError> {
     let user = &signed_in.user;
     confirm_password(app, user, password, client, "password").await?;
     let mut secret = [0; SECRET_BYTES];
@@ -69,16 +69,16 @@ pub async fn begin(
 ///
 /// # Errors
 /// `SIGN_IN_REFUSED`: not a code of this app at this time; `CONFLICT`: nothing was begun.
-pub async fn confirm(app: &App, signed_in: &SignedIn, code: &str) -> Result<Vec<String>, Refusal> {
+pub async fn confirm(app: &App, signed_in: &SignedIn, code: &str) -> Result<Vec<String>, AppError> {
     let user = &signed_in.user;
     let facts = user_facts::get(app.store().reader(), &user.account, &user.email).await?;
     let pending = facts.factor_pending.clone().ok_or_else(|| {
-        Refusal::new(CONFLICT).with_detail("there is no second factor to confirm: begin one first")
+        AppError::new(CONFLICT).with_detail("there is no second factor to confirm: begin one first")
     })?;
     take_try(app, user)?;
     let secret = opened(app, user, &pending)?;
     let step = totp::step_of(&secret, code, 0, app.clock().now())
-        .ok_or_else(|| Refusal::field(SIGN_IN_REFUSED, "code", "not a code of this app now"))?;
+        .ok_or_else(|| AppError::field(SIGN_IN_REFUSED, "code", "not a code of this app now"))?;
     let codes: Vec<String> = (0..RECOVERY_CODES).map(|_| recovery_code(app)).collect();
     let recovery = codes.iter().map(|code| hash(app, code)).collect();
     let who = signed_in.who().to_string();
@@ -105,7 +105,7 @@ pub async fn remove(
     signed_in: &SignedIn,
     password: Plain,
     client: &Client,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     confirm_password(app, &signed_in.user, password, client, "password").await?;
     drop_for(app, &signed_in.user, &signed_in.who()).await
 }
@@ -114,7 +114,7 @@ pub async fn remove(
 ///
 /// # Errors
 /// Those of the database.
-pub(crate) async fn drop_for(app: &App, user: &User, who: &str) -> Result<(), Refusal> {
+pub(crate) async fn drop_for(app: &App, user: &User, who: &str) -> Result<(), AppError> {
     change(app, user, Some(("second_factor.remove", who.to_owned())), |facts| {
         let last_sign_in_at = facts.last_sign_in_at;
         *facts = UserFacts { last_sign_in_at, ..UserFacts::none_of(&facts.account, &facts.email) };
@@ -129,10 +129,10 @@ pub(crate) async fn drop_for(app: &App, user: &User, who: &str) -> Result<(), Re
 /// # Errors
 /// `SECOND_FACTOR_REQUIRED` without a code; `SIGN_IN_REFUSED` for a wrong or used one;
 /// `TOO_MANY_SIGN_INS`.
-pub(crate) async fn pass(app: &App, user: &User, code: Option<&str>) -> Result<(), Refusal> {
+pub(crate) async fn pass(app: &App, user: &User, code: Option<&str>) -> Result<(), AppError> {
     let facts = user_facts::get(app.store().reader(), &user.account, &user.email).await?;
     let Some(sealed) = &facts.factor else { return Ok(()) };
-    let code = code.ok_or_else(|| Refusal::new(SECOND_FACTOR_REQUIRED))?;
+    let code = code.ok_or_else(|| AppError::new(SECOND_FACTOR_REQUIRED))?;
     take_try(app, user)?;
     let secret = opened(app, user, sealed)?;
     let step = totp::step_of(&secret, code, facts.factor_step, app.clock().now());
@@ -148,7 +148,7 @@ pub(crate) async fn pass(app: &App, user: &User, code: Option<&str>) -> Result<(
         forgive(app, user);
         return Ok(());
     }
-    Err(Refusal::new(SIGN_IN_REFUSED))
+    Err(AppError::new(SIGN_IN_REFUSED))
 }
 
 /// Uses a code; false where it was used, or is none.
@@ -182,7 +182,7 @@ async fn change(
     user: &User,
     noted: Option<(&'static str, String)>,
     change: impl FnOnce(&mut UserFacts) -> bool + Send + 'static,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     let (account, email, now) = (user.account.clone(), user.email.to_string(), app.clock().now());
     let writer = app.store().writer();
     let fits = writer
@@ -204,17 +204,17 @@ async fn change(
         })
         .await?;
     let changed_meanwhile = "the second factor is set already, or was changed meanwhile";
-    fits.then_some(()).ok_or_else(|| Refusal::new(CONFLICT).with_detail(changed_meanwhile))
+    fits.then_some(()).ok_or_else(|| AppError::new(CONFLICT).with_detail(changed_meanwhile))
 }
 
-fn opened(app: &App, user: &User, sealed: &str) -> Result<Vec<u8>, Refusal> {
+fn opened(app: &App, user: &User, sealed: &str) -> Result<Vec<u8>, AppError> {
     let opened = app.keyring().unseal(&place(user), &Sealed::of_stored(sealed));
     let secret = opened.map_err(|error| error.to_string()).and_then(|secret| {
         hex::decode(secret.expose()).map_err(|_| "it is not hexadecimal".to_owned())
     });
     secret.map_err(|error| {
         tracing::error!(user = %user.email, %error, "the secret of a second factor cannot be used");
-        Refusal::new(INTERNAL)
+        AppError::new(INTERNAL)
     })
 }
 
@@ -222,13 +222,13 @@ fn tries(user: &User) -> [(String, super::throttle::Rule); 1] {
     [(format!("code\n{}\n{}", user.account, user.email), OF_CODE)]
 }
 
-fn take_try(app: &App, user: &User) -> Result<(), Refusal> {
-    let taken = app.sign_in_desk().throttle().take(&tries(user), app.clock().now());
-    taken.map_err(|wait_s| Refusal::new(TOO_MANY_SIGN_INS).retry_after(wait_s))
+fn take_try(app: &App, user: &User) -> Result<(), AppError> {
+    let taken = app.sign_in_context().throttle().take(&tries(user), app.clock().now());
+    taken.map_err(|wait_s| AppError::new(TOO_MANY_SIGN_INS).retry_after(wait_s))
 }
 
 fn forgive(app: &App, user: &User) {
-    app.sign_in_desk().throttle().forgive(&tries(user));
+    app.sign_in_context().throttle().forgive(&tries(user));
 }
 
 /// `abcde-fgh23`: fifty random bits or nearly so, which nobody guesses ten times.

@@ -3,7 +3,7 @@
 
 use super::access_token::HOLDS_S;
 use crate::secrets::{Plain, Sealed};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::sync::Arc;
 use yunling_domain::Micros;
 use yunling_store::{Lane, signing_keys};
@@ -39,8 +39,8 @@ fn in_force(keys: &[Key], now: Micros) -> Option<&Key> {
 
 /// Every key of which a token may still hold, read again where the one that a token names is not
 /// among them.
-pub(super) async fn that_hold(app: &App, named: Option<&str>) -> Result<Arc<Known>, Refusal> {
-    let (known, now) = (app.sign_in_desk().keys(), app.clock().now());
+pub(super) async fn that_hold(app: &App, named: Option<&str>) -> Result<Arc<Known>, AppError> {
+    let (known, now) = (app.sign_in_context().keys(), app.clock().now());
     let has = |name: &str| known.keys.iter().any(|key| key.id == name);
     let looked = known.read_at.is_some_and(|at| now < at.plus_ms(LOOK_EVERY_MS));
     if looked || named.is_none_or(has) {
@@ -49,7 +49,7 @@ pub(super) async fn that_hold(app: &App, named: Option<&str>) -> Result<Arc<Know
     read(app).await
 }
 
-async fn read(app: &App) -> Result<Arc<Known>, Refusal> {
+async fn read(app: &App) -> Result<Arc<Known>, AppError> {
     let rows = signing_keys::load(app.store().reader()).await?;
     let keys = rows.into_iter().filter_map(|row| {
         let sealed = Sealed::of_stored(row.sealed);
@@ -62,13 +62,13 @@ async fn read(app: &App) -> Result<Arc<Known>, Refusal> {
         Some(Key { id: row.id, secret, created_at: row.created_at })
     });
     let known = Known { keys: keys.collect(), read_at: Some(app.clock().now()) };
-    Ok(app.sign_in_desk().learn_keys(known))
+    Ok(app.sign_in_context().learn_keys(known))
 }
 
 /// The key to sign with; makes one where the last has served its time.
-pub(super) async fn to_sign_with(app: &App) -> Result<Key, Refusal> {
+pub(super) async fn to_sign_with(app: &App) -> Result<Key, AppError> {
     let now = app.clock().now();
-    if let Some(key) = in_force(&app.sign_in_desk().keys().keys, now) {
+    if let Some(key) = in_force(&app.sign_in_context().keys().keys, now) {
         return Ok(key.clone());
     }
     if let Some(key) = in_force(&read(app).await?.keys, now) {

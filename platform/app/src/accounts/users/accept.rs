@@ -9,7 +9,7 @@ use crate::config::documents::{Role, UserDoc};
 use crate::config::yaml::Parsed;
 use crate::requests::fields::bad;
 use crate::secrets::Plain;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::error_code::{CONFLICT, INVITATION_INVALID};
 use yunling_store::invitations::platform_side::of_token;
@@ -39,11 +39,11 @@ pub struct Acceptance {
     pub code: Option<String>,
 }
 
-async fn find(app: &App, token: &Plain) -> Result<Invitation, Refusal> {
+async fn find(app: &App, token: &Plain) -> Result<Invitation, AppError> {
     let hashes = app.keyring().hashes_of(token).map(|hash| hex::encode(hash.as_bytes())).collect();
     let found = of_token(app.store().reader(), hashes, app.clock().now()).await?;
     let found = found.filter(|link| is_backed(&app.directory(), link));
-    found.ok_or_else(|| Refusal::new(INVITATION_INVALID))
+    found.ok_or_else(|| AppError::new(INVITATION_INVALID))
 }
 
 /// Says what a link is, without using it.
@@ -51,7 +51,7 @@ async fn find(app: &App, token: &Plain) -> Result<Invitation, Refusal> {
 /// # Errors
 /// `INVITATION_INVALID`: it is none, was used or withdrawn, has expired, or whoever made it could not any
 /// more.
-pub async fn look(app: &App, token: &Plain) -> Result<Looked, Refusal> {
+pub async fn look(app: &App, token: &Plain) -> Result<Looked, AppError> {
     let link = find(app, token).await?;
     let account = app.directory().account(&link.account).map(|account| account.name.clone());
     Ok(Looked { email: link.email, account, purpose: link.purpose })
@@ -62,7 +62,7 @@ pub async fn look(app: &App, token: &Plain) -> Result<Looked, Refusal> {
 /// # Errors
 /// `INVITATION_INVALID`; `BAD_PARAMETER`; `SECOND_FACTOR_REQUIRED` and `SIGN_IN_REFUSED` for who has a
 /// second factor: a link does not take its place.
-pub async fn accept(app: &App, wish: Acceptance, client: &Client) -> Result<Opened, Refusal> {
+pub async fn accept(app: &App, wish: Acceptance, client: &Client) -> Result<Opened, AppError> {
     let link = find(app, &wish.token).await?;
     let password = NewPassword::of(app, wish.password, "password").await?;
     let (account, email) = (link.account.clone(), link.email.clone());
@@ -81,7 +81,7 @@ pub async fn accept(app: &App, wish: Acceptance, client: &Client) -> Result<Open
                 // Made for who could do less, it would open more than its maker may.
                 let is_same = read(&doc).is_some_and(|user| role_name(user.role) == link.role);
                 if !is_same {
-                    return Err(Refusal::new(INVITATION_INVALID));
+                    return Err(AppError::new(INVITATION_INVALID));
                 }
                 (doc, "user.password")
             }
@@ -90,7 +90,9 @@ pub async fn accept(app: &App, wish: Acceptance, client: &Client) -> Result<Open
                 (fresh(&link.account, &invited(&link, name)?), "user.accept")
             }
             (Purpose::Invitation, Some(_)) => {
-                return Err(Refusal::new(CONFLICT).with_detail("the account has this user already"));
+                return Err(
+                    AppError::new(CONFLICT).with_detail("the account has this user already")
+                );
             }
         };
         password.set(&mut doc);
@@ -106,7 +108,7 @@ pub async fn accept(app: &App, wish: Acceptance, client: &Client) -> Result<Open
 ///
 /// # Errors
 /// `INVITATION_INVALID` where it was used meanwhile.
-pub(crate) async fn join_invited(app: &App, link: Invitation) -> Result<(), Refusal> {
+pub(crate) async fn join_invited(app: &App, link: Invitation) -> Result<(), AppError> {
     let (account, email) = (link.account.clone(), link.email.clone());
     let who = format!("user {email}");
     let place = Place { account: &account, email: &email, who: &who };
@@ -122,8 +124,8 @@ pub(crate) async fn join_invited(app: &App, link: Invitation) -> Result<(), Refu
 }
 
 /// The document of somebody who accepts.
-fn invited(link: &Invitation, name: Option<String>) -> Result<UserDoc, Refusal> {
-    let invalid = || Refusal::new(INVITATION_INVALID);
+fn invited(link: &Invitation, name: Option<String>) -> Result<UserDoc, AppError> {
+    let invalid = || AppError::new(INVITATION_INVALID);
     let name = name.map(|name| name.parse().map(Parsed).map_err(|problem| bad("name", problem)));
     let role: Role = serde_json::from_value(link.role.clone().into()).map_err(|_| invalid())?;
     Ok(UserDoc {

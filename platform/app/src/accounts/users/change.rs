@@ -3,7 +3,7 @@ use super::rights::{may_change, may_give};
 use crate::auth::{Granted, ManageUsers};
 use crate::config::documents::{Role, fields};
 use crate::requests::fields::bad;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 
 /// What shall change of a user; what is absent stays.
@@ -28,7 +28,7 @@ pub async fn change(
     caller: &Granted<ManageUsers>,
     email: &str,
     change: Change,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     let place = Place { account: caller.account(), email, who: caller.who() };
     let scopes = caller.scopes().clone();
     edit(app, place, move |stored| {

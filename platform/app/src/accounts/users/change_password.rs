@@ -2,7 +2,7 @@ use super::edit::{Edit, NewPassword, Place, edit, nobody};
 use crate::accounts::sign_in::{Client, confirm_password};
 use crate::auth::SignedIn;
 use crate::secrets::Plain;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 
 /// Sets another password for the user who asks. Their other sessions end.
@@ -15,7 +15,7 @@ pub async fn change_password(
     current: Plain,
     new: Plain,
     client: &Client,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     let user = &signed_in.user;
     confirm_password(app, user, current, client, "current").await?;
     let password = NewPassword::of(app, new, "new").await?;

@@ -6,7 +6,7 @@ use crate::auth::Scopes;
 use crate::config::documents;
 use crate::config::documents::UserDoc;
 use crate::config::stored::StoredDoc;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::Value;
 use yunling_domain::error_code::{BAD_PARAMETER, NOT_FOUND};
 use yunling_store::resources;
@@ -22,20 +22,20 @@ pub(crate) async fn may_put(
     app: &App,
     scopes: &Scopes,
     sent: &documents::Resource,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     let rows = resources::of_account(app.store().reader(), KIND, &sent.account).await?;
     let stored = rows.iter().find(|row| row.key == sent.key).and_then(user);
     let Some(stored) = stored else {
         let detail = "the account has no user with this address: invite them by POST /api/v1/invitations, or name them in a file for `yunling apply`";
-        return Err(Refusal::new(NOT_FOUND).with_detail(detail));
+        return Err(AppError::new(NOT_FOUND).with_detail(detail));
     };
     may_change(scopes, stored.role)?;
     if !sent.secrets.is_empty() {
         let detail = "only the user sets it: POST /api/v1/users/{email}/password-reset makes a link for that";
-        return Err(Refusal::field(BAD_PARAMETER, "password", detail));
+        return Err(AppError::field(BAD_PARAMETER, "password", detail));
     }
     let wanted: UserDoc = serde_json::from_value(Value::Object(sent.doc.clone()))
-        .map_err(|error| Refusal::new(BAD_PARAMETER).with_detail(error.to_string()))?;
+        .map_err(|error| AppError::new(BAD_PARAMETER).with_detail(error.to_string()))?;
     may_give(scopes, wanted.role)?;
     let before: Vec<UserDoc> = rows.iter().filter_map(user).collect();
     let others = rows.iter().filter(|row| row.key != sent.key).filter_map(user);
@@ -47,6 +47,6 @@ pub(crate) async fn may_put(
 ///
 /// # Errors
 /// `SCOPE_MISSING`: the user may do more.
-pub(crate) fn may_detach(scopes: &Scopes, doc: &StoredDoc) -> Result<(), Refusal> {
+pub(crate) fn may_detach(scopes: &Scopes, doc: &StoredDoc) -> Result<(), AppError> {
     may_change(scopes, read(doc).ok_or_else(nobody)?.role)
 }

@@ -6,7 +6,7 @@ use crate::config::documents::{ResourceKind, SecretName, UserDoc};
 use crate::config::quota::{MOST_OF_A_KIND, full};
 use crate::config::stored::{Owner, StoredDoc, StoredSecret};
 use crate::secrets::{Fingerprint, PasswordHash, Plain};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::Value;
 use yunling_domain::AccountId;
 use yunling_domain::error_code::{INVITATION_INVALID, NOT_FOUND};
@@ -42,8 +42,8 @@ pub(super) struct Edit {
 pub(super) async fn edit(
     app: &App,
     place: Place<'_>,
-    decide: impl FnOnce(Option<StoredDoc>) -> Result<Edit, Refusal> + Send + 'static,
-) -> Result<(), Refusal> {
+    decide: impl FnOnce(Option<StoredDoc>) -> Result<Edit, AppError> + Send + 'static,
+) -> Result<(), AppError> {
     let now = app.clock().now();
     let Place { account, email, who } = place;
     let (account, email, who) = (account.clone(), email.to_owned(), who.to_owned());
@@ -73,7 +73,7 @@ pub(super) async fn edit(
                 if let Some(id) = &edit.uses
                     && !invitations::delete(tx, &account, id).await?
                 {
-                    return Ok(Err(Refusal::new(INVITATION_INVALID)));
+                    return Ok(Err(AppError::new(INVITATION_INVALID)));
                 }
                 let entry = AuditEntry {
                     at: now,
@@ -93,7 +93,7 @@ pub(super) async fn edit(
         })
         .await??;
     for session in ended {
-        app.sign_in_desk().learn(&session, false, now);
+        app.sign_in_context().learn(&session, false, now);
     }
     app.follow().await;
     Ok(())
@@ -141,8 +141,8 @@ pub(super) fn read(doc: &StoredDoc) -> Option<UserDoc> {
 }
 
 /// What those are told who name nobody.
-pub(super) fn nobody() -> Refusal {
-    Refusal::new(NOT_FOUND).with_detail("the account has no user with this address")
+pub(super) fn nobody() -> AppError {
+    AppError::new(NOT_FOUND).with_detail("the account has no user with this address")
 }
 
 /// A user that no file knows.
@@ -169,7 +169,7 @@ impl NewPassword {
     ///
     /// # Errors
     /// `BAD_PARAMETER` for that field of the request where it is too short or too long.
-    pub(super) async fn of(app: &App, password: Plain, field: &str) -> Result<Self, Refusal> {
+    pub(super) async fn of(app: &App, password: Plain, field: &str) -> Result<Self, AppError> {
         if let Some(problem) = crate::config::documents::unfit_password(&password) {
             return Err(crate::requests::fields::bad(field, problem));
         }

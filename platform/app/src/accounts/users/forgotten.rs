@@ -6,7 +6,7 @@ use crate::accounts::sign_in::{Client, entitled, take_link};
 use crate::config::directory::User;
 use crate::config::documents::Email;
 use crate::requests::fields::bad;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::MAIL_NOT_SET_UP;
 use yunling_domain::{AccountId, Lang};
 use yunling_store::invitations::{self, Purpose};
@@ -20,9 +20,9 @@ use yunling_store::{Lane, StoreError, audit};
 ///
 /// # Errors
 /// `MAIL_NOT_SET_UP`; `BAD_PARAMETER`: this is no address; `TOO_MANY_SIGN_INS`.
-pub fn send_forgotten(app: &App, email: &str, client: &Client, lang: Lang) -> Result<(), Refusal> {
+pub fn send_forgotten(app: &App, email: &str, client: &Client, lang: Lang) -> Result<(), AppError> {
     if !app.sends_mail() {
-        return Err(Refusal::new(MAIL_NOT_SET_UP));
+        return Err(AppError::new(MAIL_NOT_SET_UP));
     }
     let email = email.parse::<Email>().map_err(|problem| bad("email", problem))?.to_string();
     take_link(app, &email, client)?;

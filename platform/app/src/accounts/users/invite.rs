@@ -9,7 +9,7 @@ use crate::config::documents::{Email, Role};
 use crate::config::yaml::Text;
 use crate::requests::fields::bad;
 use crate::requests::idempotency::{Idempotency, Once, Repeatable};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use yunling_domain::Micros;
@@ -49,7 +49,7 @@ pub async fn invite(
     role: Role,
     name: Option<&str>,
     idempotency: Option<Idempotency>,
-) -> Result<Once<Invited>, Refusal> {
+) -> Result<Once<Invited>, AppError> {
     let repeatable = Repeatable::new(app, caller, INVITE_ROUTE, idempotency);
     if let Some(earlier) = repeatable.earlier().await? {
         return Ok(earlier);
@@ -59,7 +59,7 @@ pub async fn invite(
     let name = name.map(str::trim).filter(|name| !name.is_empty());
     let name = name.map(|name| name.parse::<Text<128>>().map_err(|problem| bad("name", problem)));
     if app.directory().user(caller.account(), &email).is_some() {
-        return Err(Refusal::field(CONFLICT, "email", "the account has this user already"));
+        return Err(AppError::field(CONFLICT, "email", "the account has this user already"));
     }
     let name = name.transpose()?.map(|name| name.to_string());
     room::for_guest(app, caller.account(), &email).await?;
@@ -75,7 +75,7 @@ pub async fn reset_password(
     caller: &Granted<ManageUsers>,
     email: &str,
     idempotency: Option<Idempotency>,
-) -> Result<Once<Invited>, Refusal> {
+) -> Result<Once<Invited>, AppError> {
     let repeatable = Repeatable::new(app, caller, RESET_ROUTE, idempotency);
     if let Some(earlier) = repeatable.earlier().await? {
         return Ok(earlier);
@@ -94,7 +94,7 @@ pub async fn reset_password(
 pub async fn invitations(
     app: &App,
     caller: &Granted<ManageUsers>,
-) -> Result<Vec<Invitation>, Refusal> {
+) -> Result<Vec<Invitation>, AppError> {
     let links =
         invitations::list(app.store().reader(), caller.account(), app.clock().now()).await?;
     Ok(links.into_iter().filter(|link| link.purpose == Purpose::Invitation).collect())
@@ -104,7 +104,7 @@ pub async fn invitations(
 ///
 /// # Errors
 /// `NOT_FOUND` where the account has none with this id, or it was used.
-pub async fn withdraw(app: &App, caller: &Granted<ManageUsers>, id: &str) -> Result<(), Refusal> {
+pub async fn withdraw(app: &App, caller: &Granted<ManageUsers>, id: &str) -> Result<(), AppError> {
     let (account, id) = (caller.account().clone(), id.to_owned());
     let entry = entry(app, caller, "invitation.withdraw", format!("invitation/{id}"), json!({}));
     let writer = app.store().writer();
@@ -120,7 +120,7 @@ pub async fn withdraw(app: &App, caller: &Granted<ManageUsers>, id: &str) -> Res
         })
         .await?;
     let missing = "the account has no invitation with this id that was not used";
-    was_there.then_some(()).ok_or_else(|| Refusal::new(NOT_FOUND).with_detail(missing))
+    was_there.then_some(()).ok_or_else(|| AppError::new(NOT_FOUND).with_detail(missing))
 }
 
 async fn link(
@@ -129,7 +129,7 @@ async fn link(
     purpose: Purpose,
     whom: (String, Role, Option<String>),
     repeatable: Repeatable,
-) -> Result<Once<Invited>, Refusal> {
+) -> Result<Once<Invited>, AppError> {
     let made = make(app, (caller.account(), caller.who()), purpose, whom);
     let (handed, row, entry) = (made.handed, made.row, made.entry);
     repeatable

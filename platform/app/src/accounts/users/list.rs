@@ -2,7 +2,7 @@ use super::edit::read;
 use crate::auth::{Granted, ManageUsers};
 use crate::config::documents::{ResourceKind, Role, SecretName};
 use crate::config::stored::StoredDoc;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::collections::HashMap;
 use yunling_domain::Micros;
 use yunling_store::invitations::{self, Purpose};
@@ -42,7 +42,7 @@ pub struct UserView {
 ///
 /// # Errors
 /// Those of the database.
-pub async fn list(app: &App, caller: &Granted<ManageUsers>) -> Result<Vec<UserView>, Refusal> {
+pub async fn list(app: &App, caller: &Granted<ManageUsers>) -> Result<Vec<UserView>, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
     let rows = resources::of_account(reader, ResourceKind::User.as_str(), account.as_str()).await?;
     let facts = user_facts::list(reader, account).await?;

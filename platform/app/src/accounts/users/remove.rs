@@ -2,7 +2,7 @@ use super::edit::{Edit, Place, edit, nobody, read};
 use super::rights::may_change;
 use crate::auth::{Granted, ManageUsers};
 use crate::config::stored::Owner;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::error_code::CONFLICT;
 
@@ -11,7 +11,7 @@ use yunling_domain::error_code::CONFLICT;
 /// # Errors
 /// `NOT_FOUND`; `SCOPE_MISSING`: they may do more than the caller; `LAST_ADMIN`; `CONFLICT` where a file
 /// manages them, which would bring them back.
-pub async fn remove(app: &App, caller: &Granted<ManageUsers>, email: &str) -> Result<(), Refusal> {
+pub async fn remove(app: &App, caller: &Granted<ManageUsers>, email: &str) -> Result<(), AppError> {
     let place = Place { account: caller.account(), email, who: caller.who() };
     let scopes = caller.scopes().clone();
     edit(app, place, move |stored| {
@@ -19,7 +19,7 @@ pub async fn remove(app: &App, caller: &Granted<ManageUsers>, email: &str) -> Re
         let doc = read(&stored).ok_or_else(nobody)?;
         may_change(&scopes, doc.role)?;
         if let Owner::Set(set) = &stored.owner {
-            return Err(Refusal::new(CONFLICT).with_detail(format!(
+            return Err(AppError::new(CONFLICT).with_detail(format!(
                 "managed by {set}, which would bring the user back: remove them there, or disable them here"
             )));
         }

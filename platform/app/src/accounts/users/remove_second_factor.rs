@@ -2,7 +2,7 @@ use super::edit::nobody;
 use super::rights::may_change;
 use crate::accounts::sign_in::drop_second_factor;
 use crate::auth::{Granted, ManageUsers, Operator};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::AccountId;
 use yunling_domain::error_code::NOT_FOUND;
 
@@ -15,7 +15,7 @@ pub async fn remove_second_factor(
     app: &App,
     caller: &Granted<ManageUsers>,
     email: &str,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     let directory = app.directory();
     let user = directory.user(caller.account(), email).ok_or_else(nobody)?;
     may_change(caller.scopes(), user.role)?;
@@ -30,10 +30,10 @@ pub async fn remove_operators_second_factor(
     app: &App,
     operator: &Operator,
     email: &str,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     let (directory, platform) = (app.directory(), AccountId::new(""));
     let user = directory.user(&platform, email).ok_or_else(|| {
-        Refusal::new(NOT_FOUND).with_detail("the platform has no operator with this address")
+        AppError::new(NOT_FOUND).with_detail("the platform has no operator with this address")
     })?;
     drop_second_factor(app, user, operator.who()).await
 }

@@ -1,7 +1,7 @@
 //! Who may make whom what. Pure.
 
 use super::invite::role_name;
-use crate::Refusal;
+use crate::AppError;
 use crate::auth::{ManageUsers, Scope, Scopes, SignedIn};
 use crate::config::directory::{Directory, User};
 use crate::config::documents::{Role, UserDoc};
@@ -13,16 +13,16 @@ use yunling_store::invitations::Invitation;
 ///
 /// # Errors
 /// `BAD_PARAMETER`: no account has operators; `SCOPE_MISSING`: the role has more.
-pub(super) fn may_give(scopes: &Scopes, role: Role) -> Result<(), Refusal> {
+pub(super) fn may_give(scopes: &Scopes, role: Role) -> Result<(), AppError> {
     if role == Role::Operator {
         let detail =
             "an account has no operators: expected owner, admin, analyst, supervisor or agent";
-        return Err(Refusal::field(BAD_PARAMETER, "role", detail));
+        return Err(AppError::field(BAD_PARAMETER, "role", detail));
     }
     if scopes.cover(&role.scopes()) {
         Ok(())
     } else {
-        Err(Refusal::field(SCOPE_MISSING, "role", "this role may do more than you"))
+        Err(AppError::field(SCOPE_MISSING, "role", "this role may do more than you"))
     }
 }
 
@@ -30,11 +30,11 @@ pub(super) fn may_give(scopes: &Scopes, role: Role) -> Result<(), Refusal> {
 ///
 /// # Errors
 /// `SCOPE_MISSING`.
-pub(super) fn may_change(scopes: &Scopes, role: Role) -> Result<(), Refusal> {
+pub(super) fn may_change(scopes: &Scopes, role: Role) -> Result<(), AppError> {
     if scopes.cover(&role.scopes()) {
         Ok(())
     } else {
-        Err(Refusal::new(SCOPE_MISSING).with_detail("this user may do more than you"))
+        Err(AppError::new(SCOPE_MISSING).with_detail("this user may do more than you"))
     }
 }
 
@@ -76,14 +76,14 @@ pub(crate) fn is_backed(directory: &Directory, link: &Invitation) -> bool {
 ///
 /// # Errors
 /// `LAST_ADMIN`.
-pub(super) fn keeps_somebody(before: &[UserDoc], after: &[UserDoc]) -> Result<(), Refusal> {
+pub(super) fn keeps_somebody(before: &[UserDoc], after: &[UserDoc]) -> Result<(), AppError> {
     let has = |users: &[UserDoc], scope: Scope| {
         let mut active = users.iter().filter(|user| user.disabled != Some(true));
         active.any(|user| user.role.scopes().include(scope))
     };
     for scope in [Scope::ManageAccounts, Scope::ManageUsers] {
         if has(before, scope) && !has(after, scope) {
-            return Err(Refusal::new(LAST_ADMIN));
+            return Err(AppError::new(LAST_ADMIN));
         }
     }
     Ok(())

@@ -1,6 +1,6 @@
 use crate::config::documents::ResourceKind;
 use crate::config::quota::{MOST_OF_A_KIND, full};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::AccountId;
 use yunling_store::{invitations, resources};
 
@@ -9,7 +9,7 @@ use yunling_store::{invitations, resources};
 ///
 /// # Errors
 /// `CONFLICT`.
-pub(super) async fn for_guest(app: &App, account: &AccountId, email: &str) -> Result<(), Refusal> {
+pub(super) async fn for_guest(app: &App, account: &AccountId, email: &str) -> Result<(), AppError> {
     let (reader, now) = (app.store().reader(), app.clock().now());
     let users = resources::count(reader, ResourceKind::User.as_str(), account.as_str()).await?;
     let others = invitations::count_others_invited(reader, account, email, now).await?;

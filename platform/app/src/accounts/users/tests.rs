@@ -1,6 +1,6 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 use super::*;
-use crate::Refusal;
+use crate::AppError;
 use crate::accounts::sign_in;
 use crate::accounts::sign_in::{Answer, Client, Opened, Wish, with_password};
 use crate::auth::{Granted, ManageUsers, SignedIn};
@@ -20,7 +20,7 @@ const ADMIN: &str = "admin@example.com";
 const LI: &str = "li@example.com";
 const NEW: &str = "correct horse";
 
-async fn signed_in(world: &World, email: &str, password: &str) -> Result<Opened, Refusal> {
+async fn signed_in(world: &World, email: &str, password: &str) -> Result<Opened, AppError> {
     let password = Plain::new(password);
     let wish = Wish { email: email.into(), password, code: None, account: None };
     match with_password(&world.app, &wish, &Client::default()).await? {
@@ -29,7 +29,7 @@ async fn signed_in(world: &World, email: &str, password: &str) -> Result<Opened,
     }
 }
 
-async fn known(world: &World, opened: &Opened) -> Result<SignedIn, Refusal> {
+async fn known(world: &World, opened: &Opened) -> Result<SignedIn, AppError> {
     sign_in::check(&world.app, &opened.access_token).await
 }
 

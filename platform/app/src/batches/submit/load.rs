@@ -6,7 +6,7 @@ use crate::notices::submit::Envelope;
 use crate::notices::submit::accept::urls;
 use crate::notices::submit::validate::Checked;
 use crate::requests::idempotency;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::sync::{Arc, Weak};
 use yunling_domain::error_code::INTERNAL;
 use yunling_domain::{AccountId, IdKind, Micros, Number, RequestId};
@@ -41,7 +41,7 @@ pub(super) async fn run(
     application: &Application,
     checked: Checked<Numbers>,
     Answered { envelope, place }: Answered,
-) -> Result<AcceptedBatch, Refusal> {
+) -> Result<AcceptedBatch, AppError> {
     let now = app.clock().now();
     let id = RequestId::new(app.ids().mint(IdKind::Request));
     let accepted = AcceptedBatch { request_id: id.clone(), replayed: false };
@@ -92,7 +92,7 @@ pub(super) async fn run(
             Ok(None) => {
                 tracing::info!(request = %id, "a batch was dropped: whoever sent it has gone");
                 discard::one(&app, &account, &id).await;
-                Err(Refusal::new(INTERNAL))
+                Err(AppError::new(INTERNAL))
             }
             Ok(Some(Known::New)) => Ok(accepted),
             Ok(Some(known)) => {
@@ -110,7 +110,7 @@ pub(super) async fn run(
     drop(asker);
     answer.unwrap_or_else(|error| {
         tracing::error!(%error, "writing a batch failed");
-        Err(Refusal::new(INTERNAL))
+        Err(AppError::new(INTERNAL))
     })
 }
 

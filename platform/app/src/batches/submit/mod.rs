@@ -18,7 +18,7 @@ use crate::notices::submit::validate::Checked;
 use crate::notices::submit::{Envelope, NoticeRequest, Passed};
 use crate::requests::fields::{FieldText, bad, number};
 use crate::requests::idempotency;
-use crate::{App, Refusal, background};
+use crate::{App, AppError, background};
 use numbers::Numbers;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -50,7 +50,7 @@ pub struct AcceptedBatch {
 /// result of its own later.
 ///
 /// # Errors
-/// [`Refusal`] as for a notice; for `to` `-4` where no entry is a number or there are too many, and
+/// [`AppError`] as for a notice; for `to` `-4` where no entry is a number or there are too many, and
 /// `-5` or `-6` where the gate lets through none.
 pub async fn submit(
     app: &App,
@@ -58,7 +58,7 @@ pub async fn submit(
     request: NoticeRequest,
     envelope: Envelope,
     place: &BatchPlace,
-) -> Result<AcceptedBatch, Refusal> {
+) -> Result<AcceptedBatch, AppError> {
     let outcome = decide_and_store(app, caller, request, envelope, place).await;
     match &outcome {
         Ok(accepted) if accepted.replayed => {}
@@ -74,7 +74,7 @@ async fn decide_and_store(
     request: NoticeRequest,
     envelope: Envelope,
     place: &BatchPlace,
-) -> Result<AcceptedBatch, Refusal> {
+) -> Result<AcceptedBatch, AppError> {
     if let Some(key) = &envelope.idempotency {
         let earlier =
             idempotency::earlier_answer::<AcceptedBatch>(app, caller.account(), ROUTE, key).await?;
@@ -85,7 +85,7 @@ async fn decide_and_store(
     app.takes_requests()?;
     let directory = app.directory();
     let account =
-        directory.account(caller.account()).ok_or_else(|| Refusal::new(UNKNOWN_APPLICATION))?;
+        directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let application = notices::submit::application(account, &request.appid)?;
     if request.to == FieldText::NotText {
         let expected =
@@ -110,14 +110,14 @@ async fn examine(
     application: &Arc<Application>,
     request: NoticeRequest,
     place: &BatchPlace,
-) -> Result<Checked<Numbers>, Refusal> {
+) -> Result<Checked<Numbers>, AppError> {
     let (app, application, place) = (app.clone(), Arc::clone(application), place.clone());
     let examined = background::run(move || {
         let _place = place;
         let limit = app.settings().calls.batch_max_numbers;
         let now = app.clock().now();
         let from = request.from.text().and_then(|from| number("from", from).ok());
-        let mut asked: Option<Result<Passed, Refusal>> = None;
+        let mut asked: Option<Result<Passed, AppError>> = None;
         let ask = |to: &Number| {
             if asked.as_ref().is_none_or(depends_on_number) {
                 // Of each callee is asked when its turn comes.
@@ -131,32 +131,32 @@ async fn examine(
         };
         let read = |to: &str| numbers::read(to, limit, ask);
         let checked = validate::check(&request, &application, read)?;
-        asked.unwrap_or_else(|| Err(Refusal::new(NO_CALLER_ID)))?;
+        asked.unwrap_or_else(|| Err(AppError::new(NO_CALLER_ID)))?;
         Ok(checked)
     });
     examined.await.unwrap_or_else(|error| {
         tracing::error!(%error, "reading the numbers of a batch failed");
-        Err(Refusal::new(INTERNAL))
+        Err(AppError::new(INTERNAL))
     })
 }
 
 /// Whether another number may be answered otherwise: what the tenant has not configured, no number
 /// has.
-fn depends_on_number(answer: &Result<Passed, Refusal>) -> bool {
+fn depends_on_number(answer: &Result<Passed, AppError>) -> bool {
     let of_number =
         [ALL_TRUNKS_DOWN, DESTINATION_NOT_ALLOWED, EMERGENCY_NUMBER, ROUTE_WITHOUT_TRUNK];
     answer.as_ref().is_err_and(|refusal| of_number.contains(&refusal.code))
 }
 
 /// Whether the account may have so many numbers more that wait.
-async fn room_for(app: &App, account: &Account, total: u32) -> Result<(), Refusal> {
+async fn room_for(app: &App, account: &Account, total: u32) -> Result<(), AppError> {
     let most = app.settings().calls.batch_max_waiting;
     let waiting = batches::waiting_of(app.store().reader(), &account.id).await?;
     if waiting + u64::from(total) > u64::from(most) {
         let detail = format!(
             "{waiting} numbers of the account's batches wait already, and this one has {total}: at most {most} may"
         );
-        return Err(Refusal::new(QUEUE_FULL).with_detail(detail).retry_after(QUEUE_RETRY_S));
+        return Err(AppError::new(QUEUE_FULL).with_detail(detail).retry_after(QUEUE_RETRY_S));
     }
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! A batch's `to`: numbers between ASCII commas, trimmed, each once.
 
-use crate::Refusal;
+use crate::AppError;
 use crate::requests::fields::voice_number;
 use std::collections::HashSet;
 use yunling_domain::Number;
@@ -31,7 +31,7 @@ pub(super) fn read(
     to: &str,
     limit: u32,
     mut found: impl FnMut(&Number),
-) -> Result<Numbers, Refusal> {
+) -> Result<Numbers, AppError> {
     let mut numbers = Numbers::default();
     let mut seen = HashSet::new();
     let mut any_number = false;
@@ -61,7 +61,7 @@ pub(super) fn read(
         let n = numbers.total();
         if n >= limit {
             let detail = format!("expected at most {limit} numbers");
-            return Err(Refusal::field(BAD_PARAMETER, "to", detail));
+            return Err(AppError::field(BAD_PARAMETER, "to", detail));
         }
         numbers.entries.push(BatchNumber { n, to_number, to_shown });
     }
@@ -74,7 +74,7 @@ pub(super) fn read(
         }
         None => "expected numbers between commas".to_owned(),
     };
-    Err(Refusal::field(BAD_NUMBER, "to", detail))
+    Err(AppError::field(BAD_NUMBER, "to", detail))
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use parking_lot::Mutex;
 use yunling_domain::AccountId;
 use yunling_domain::error_code::OVERLOADED;
 
-use crate::Refusal;
+use crate::AppError;
 
 /// Batches that are taken in at the same time. One of the largest takes some 30 MB of memory while
 /// it is read and written.
@@ -35,10 +35,11 @@ impl BatchRoom {
     ///
     /// # Errors
     /// `OVERLOADED` with a time to try again, where every place is taken.
-    pub fn enter(&self, account: &AccountId) -> Result<BatchPlace, Refusal> {
+    pub fn enter(&self, account: &AccountId) -> Result<BatchPlace, AppError> {
         let mut held = self.0.lock();
-        let refusal =
-            |detail: String| Err(Refusal::new(OVERLOADED).with_detail(detail).retry_after(RETRY_S));
+        let refusal = |detail: String| {
+            Err(AppError::new(OVERLOADED).with_detail(detail).retry_after(RETRY_S))
+        };
         if held.values().sum::<usize>() >= MOST_HELD {
             return refusal(format!("{MOST_HELD} batches are being taken in already"));
         }

@@ -17,7 +17,7 @@ fn batch(to: &str) -> Value {
     json!({ "appid": APPID, "to": to, "contents": [{ "type": "digits", "content": "1" }] })
 }
 
-async fn send(world: &World, body: &Value, key: Option<&str>) -> Result<AcceptedBatch, Refusal> {
+async fn send(world: &World, body: &Value, key: Option<&str>) -> Result<AcceptedBatch, AppError> {
     let text = body.to_string();
     let idempotency = key.map(|key| Idempotency::new(key, text.as_bytes())).transpose()?;
     let envelope = Envelope { idempotency, ..Envelope::default() };

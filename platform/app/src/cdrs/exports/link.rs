@@ -2,7 +2,7 @@
 
 use crate::auth::{Granted, ScopeKind};
 use crate::secrets::signed_link;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_store::exports::{Export, ExportFormat, ExportState};
 
 use super::{order, sheet};
@@ -40,7 +40,7 @@ pub fn check<'a>(
     name: &'a str,
     expires: Option<&str>,
     signature: Option<&str>,
-) -> Result<&'a str, Refusal> {
+) -> Result<&'a str, AppError> {
     signed_link::check(app, PURPOSE, name, expires, signature)?;
     Ok(name.split('.').next().unwrap_or_default())
 }

@@ -41,13 +41,13 @@ pub use turn::{Pace, QUEUE, write_due};
 const AT_ONCE: usize = 1;
 
 /// What this node writes.
-pub(crate) struct ExportDesk {
+pub(crate) struct ExportContext {
     /// Whoever finds it taken leaves it to who has it.
     writing: Semaphore,
     stuck: Stuck,
 }
 
-impl Default for ExportDesk {
+impl Default for ExportContext {
     fn default() -> Self {
         Self { writing: Semaphore::new(AT_ONCE), stuck: Stuck::default() }
     }

@@ -4,7 +4,7 @@ use super::{file, link, order, sheet};
 use crate::auth::{Granted, ScopeKind};
 use crate::ports::ObjectError;
 use crate::recordings::range::{NotSatisfiable, part};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::io::{ErrorKind, SeekFrom};
 use std::pin::Pin;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncSeekExt as _};
@@ -44,7 +44,7 @@ impl Download {
 ///
 /// # Errors
 /// `NOT_FOUND`: there is none, or its file has another name.
-pub async fn by_link(app: &App, id: &str, name: &str) -> Result<Export, Refusal> {
+pub async fn by_link(app: &App, id: &str, name: &str) -> Result<Export, AppError> {
     let found = platform_side::get(app.store().reader(), id).await?;
     found.filter(|export| link::name(export) == name).ok_or_else(|| order::unknown(id))
 }
@@ -59,7 +59,7 @@ pub async fn of_account<S: ScopeKind>(
     caller: &Granted<S>,
     id: &str,
     range: Option<&str>,
-) -> Result<Download, Refusal> {
+) -> Result<Download, AppError> {
     let export = order::get(app, caller, id).await?;
     order::may_see(caller, &export)?;
     open(app, &export, range).await
@@ -70,11 +70,11 @@ pub async fn of_account<S: ScopeKind>(
 /// # Errors
 /// `EXPORT_NOT_READY`, `EXPORT_DELETED`, `RANGE_NOT_SATISFIABLE`; `RECORDING_STORE_UNAVAILABLE` where
 /// the file cannot be read now, or lies in a folder of another node.
-pub async fn open(app: &App, export: &Export, range: Option<&str>) -> Result<Download, Refusal> {
+pub async fn open(app: &App, export: &Export, range: Option<&str>) -> Result<Download, AppError> {
     match export.state_at(app.clock().now()) {
         ExportState::Ready if export.ordered.format != ExportFormat::Push => {}
         ExportState::Expired | ExportState::Cancelled => {
-            return Err(Refusal::new(EXPORT_DELETED));
+            return Err(AppError::new(EXPORT_DELETED));
         }
         state => {
             let detail = format!(
@@ -82,12 +82,12 @@ pub async fn open(app: &App, export: &Export, range: Option<&str>) -> Result<Dow
                 state.as_str(),
                 export.ordered.format.as_str()
             );
-            return Err(Refusal::new(EXPORT_NOT_READY).with_detail(detail));
+            return Err(AppError::new(EXPORT_NOT_READY).with_detail(detail));
         }
     }
     let whole = export.progress.octets;
     let part = part(range, whole).map_err(|NotSatisfiable| {
-        Refusal::new(RANGE_NOT_SATISFIABLE).with_detail(format!("the file has {whole} bytes"))
+        AppError::new(RANGE_NOT_SATISFIABLE).with_detail(format!("the file has {whole} bytes"))
     })?;
     let bytes = match &export.node {
         None => in_objects(app, export, part).await?,
@@ -103,17 +103,17 @@ async fn in_objects(
     app: &App,
     export: &Export,
     part: Option<(u64, u64)>,
-) -> Result<Bytes, Refusal> {
+) -> Result<Bytes, AppError> {
     let key = file::object_key(export);
     let Some(objects) = app.objects() else {
         tracing::error!(key, "an export lies in an object store, and none is configured");
-        return Err(Refusal::new(RECORDING_STORE_UNAVAILABLE));
+        return Err(AppError::new(RECORDING_STORE_UNAVAILABLE));
     };
     match objects.get(&key, part).await {
         Ok(bytes) => Ok(bytes),
         Err(error @ (ObjectError::NotFound | ObjectError::Unavailable(_))) => {
             tracing::error!(key, %error, "the object store gives no export");
-            Err(Refusal::new(RECORDING_STORE_UNAVAILABLE))
+            Err(AppError::new(RECORDING_STORE_UNAVAILABLE))
         }
     }
 }
@@ -123,11 +123,11 @@ async fn on_disk(
     export: &Export,
     node: &str,
     part: Option<(u64, u64)>,
-) -> Result<Bytes, Refusal> {
+) -> Result<Bytes, AppError> {
     // Nodes may share their folder.
     let path = file::path(app, export);
     let unreadable = |error: std::io::Error| {
-        let (path, refusal) = (path.display(), Refusal::new(RECORDING_STORE_UNAVAILABLE));
+        let (path, refusal) = (path.display(), AppError::new(RECORDING_STORE_UNAVAILABLE));
         if error.kind() == ErrorKind::NotFound && *node != app.settings().node.0.to_string() {
             tracing::error!(%path, node, "an export lies on another node: give all nodes the same `exports.folder`, or an object store");
             return refusal.with_detail(format!(

@@ -1,6 +1,6 @@
 use crate::auth::{Granted, Scope, ScopeKind};
 use crate::requests::idempotency::{Idempotency, Once, Repeatable};
-use crate::{App, Refusal, cdrs};
+use crate::{App, AppError, cdrs};
 use serde_json::json;
 use yunling_domain::error_code::{NOT_FOUND, SCOPE_MISSING, TOO_MANY_EXPORTS};
 use yunling_domain::{ApplicationId, IdKind};
@@ -10,7 +10,7 @@ use yunling_store::exports::{self, Export, ExportFormat, NewExport};
 use yunling_store::{Lane, Page, PageRequest};
 
 use super::tell;
-use crate::cdrs::compose::Sight;
+use crate::cdrs::compose::Visibility;
 
 /// The operation, as idempotency keys are stored for it.
 const ROUTE: &str = "createCdrExport";
@@ -37,11 +37,11 @@ impl ExportOrder {
     }
 
     /// What the records may show: of a push, which goes where callbacks go, what callbacks show.
-    pub(super) fn sight<S: ScopeKind>(&self, caller: &Granted<S>) -> Sight {
+    pub(super) fn sight<S: ScopeKind>(&self, caller: &Granted<S>) -> Visibility {
         match self.format {
-            ExportFormat::Push => Sight::CALLBACK,
+            ExportFormat::Push => Visibility::CALLBACK,
             ExportFormat::Csv | ExportFormat::Lines | ExportFormat::Workbook => {
-                Sight::of_scopes(caller.scopes())
+                Visibility::of_scopes(caller.scopes())
             }
         }
     }
@@ -58,7 +58,7 @@ pub async fn order<S: ScopeKind>(
     caller: &Granted<S>,
     wanted: ExportOrder,
     idempotency: Option<Idempotency>,
-) -> Result<Once<Export>, Refusal> {
+) -> Result<Once<Export>, AppError> {
     let route = match wanted.format {
         ExportFormat::Push => cdrs::push::ROUTE,
         ExportFormat::Csv | ExportFormat::Lines | ExportFormat::Workbook => ROUTE,
@@ -79,11 +79,11 @@ async fn store<S: ScopeKind>(
     caller: &Granted<S>,
     wanted: ExportOrder,
     repeatable: Repeatable,
-) -> Result<Once<String>, Refusal> {
+) -> Result<Once<String>, AppError> {
     let account = caller.account().clone();
     if exports::open(app.store().reader(), &account).await? >= MAX_OPEN {
         let detail = format!("{MAX_OPEN} exports of the account wait or run already");
-        return Err(Refusal::new(TOO_MANY_EXPORTS).with_detail(detail).retry_after(RETRY_S));
+        return Err(AppError::new(TOO_MANY_EXPORTS).with_detail(detail).retry_after(RETRY_S));
     }
     tell::check(app, caller, &wanted)?;
     let sight = wanted.sight(caller);
@@ -130,7 +130,7 @@ pub async fn get<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     id: &str,
-) -> Result<Export, Refusal> {
+) -> Result<Export, AppError> {
     let found = exports::get(app.store().reader(), caller.account(), id).await?;
     found.ok_or_else(|| unknown(id))
 }
@@ -143,7 +143,7 @@ pub async fn list<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     page: &PageRequest,
-) -> Result<Page<Export>, Refusal> {
+) -> Result<Page<Export>, AppError> {
     Ok(exports::list(app.store().reader(), caller.account(), page).await?)
 }
 
@@ -156,7 +156,7 @@ pub async fn cancel<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     id: &str,
-) -> Result<Export, Refusal> {
+) -> Result<Export, AppError> {
     let (account, cancelled, now) = (caller.account().clone(), id.to_owned(), app.clock().now());
     app.store()
         .writer()
@@ -171,7 +171,7 @@ pub async fn cancel<S: ScopeKind>(
 ///
 /// # Errors
 /// `SCOPE_MISSING`.
-pub(super) fn may_see<S: ScopeKind>(caller: &Granted<S>, export: &Export) -> Result<(), Refusal> {
+pub(super) fn may_see<S: ScopeKind>(caller: &Granted<S>, export: &Export) -> Result<(), AppError> {
     let ordered = &export.ordered;
     for (is_shown, scope) in [
         (ordered.sees_numbers, Scope::ReadNumbers),
@@ -179,12 +179,12 @@ pub(super) fn may_see<S: ScopeKind>(caller: &Granted<S>, export: &Export) -> Res
     ] {
         if is_shown && !caller.scopes().include(scope) {
             let detail = format!("the file shows what needs the scope {scope}");
-            return Err(Refusal::new(SCOPE_MISSING).with_detail(detail));
+            return Err(AppError::new(SCOPE_MISSING).with_detail(detail));
         }
     }
     Ok(())
 }
 
-pub(super) fn unknown(id: &str) -> Refusal {
-    Refusal::new(NOT_FOUND).with_detail(format!("the account has no export {id}"))
+pub(super) fn unknown(id: &str) -> AppError {
+    AppError::new(NOT_FOUND).with_detail(format!("the account has no export {id}"))
 }

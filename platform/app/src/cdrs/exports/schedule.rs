@@ -4,7 +4,7 @@ use super::order::ExportOrder;
 use super::tell;
 use crate::auth::{Granted, ScopeKind};
 use crate::requests::idempotency::{Idempotency, Once, Repeatable};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::cron::Cron;
 use yunling_domain::error_code::{BAD_PARAMETER, NOT_FOUND, TOO_MANY_EXPORTS};
@@ -47,7 +47,7 @@ pub async fn add<S: ScopeKind>(
     caller: &Granted<S>,
     wanted: ScheduleOrder,
     idempotency: Option<Idempotency>,
-) -> Result<Once<Schedule>, Refusal> {
+) -> Result<Once<Schedule>, AppError> {
     let repeatable = Repeatable::new(app, caller, ROUTE, idempotency);
     let added = match repeatable.earlier().await? {
         Some(earlier) => earlier,
@@ -66,7 +66,7 @@ async fn store<S: ScopeKind>(
     caller: &Granted<S>,
     wanted: ScheduleOrder,
     repeatable: Repeatable,
-) -> Result<Once<String>, Refusal> {
+) -> Result<Once<String>, AppError> {
     let account = caller.account().clone();
     let order = wanted.export;
     tell::check(app, caller, &order)?;
@@ -74,10 +74,10 @@ async fn store<S: ScopeKind>(
         app.directory().account(&account).map_or(app.settings().zone.0, |account| account.zone);
     let zone = match &wanted.zone {
         Some(name) => parse_zone(name)
-            .map_err(|error| Refusal::field(BAD_PARAMETER, "zone", error.to_string()))?,
+            .map_err(|error| AppError::field(BAD_PARAMETER, "zone", error.to_string()))?,
         None => own_zone,
     };
-    let bad_cron = |detail: String| Refusal::field(BAD_PARAMETER, "cron", detail);
+    let bad_cron = |detail: String| AppError::field(BAD_PARAMETER, "cron", detail);
     let parsed = wanted.cron.parse::<Cron>();
     let cron = parsed.map_err(|error| bad_cron(error.to_string()))?;
     let now = app.clock().now();
@@ -86,7 +86,7 @@ async fn store<S: ScopeKind>(
         .ok_or_else(|| bad_cron("expected a time that comes within eight years".to_owned()))?;
     if export_schedules::count(app.store().reader(), &account).await? >= MAX_SCHEDULES {
         let detail = format!("the account has {MAX_SCHEDULES} schedules already");
-        return Err(Refusal::new(TOO_MANY_EXPORTS).with_detail(detail));
+        return Err(AppError::new(TOO_MANY_EXPORTS).with_detail(detail));
     }
     let sight = order.sight(caller);
     let schedule = Schedule {
@@ -134,7 +134,7 @@ async fn store<S: ScopeKind>(
 ///
 /// # Errors
 /// Those of the database.
-pub async fn list<S: ScopeKind>(app: &App, caller: &Granted<S>) -> Result<Vec<Schedule>, Refusal> {
+pub async fn list<S: ScopeKind>(app: &App, caller: &Granted<S>) -> Result<Vec<Schedule>, AppError> {
     Ok(export_schedules::list(app.store().reader(), caller.account()).await?)
 }
 
@@ -142,7 +142,11 @@ pub async fn list<S: ScopeKind>(app: &App, caller: &Granted<S>) -> Result<Vec<Sc
 ///
 /// # Errors
 /// `NOT_FOUND`.
-pub async fn delete<S: ScopeKind>(app: &App, caller: &Granted<S>, id: &str) -> Result<(), Refusal> {
+pub async fn delete<S: ScopeKind>(
+    app: &App,
+    caller: &Granted<S>,
+    id: &str,
+) -> Result<(), AppError> {
     let entry = AuditEntry {
         at: app.clock().now(),
         account: caller.account().clone(),
@@ -168,8 +172,8 @@ pub async fn delete<S: ScopeKind>(app: &App, caller: &Granted<S>, id: &str) -> R
     is_deleted.then_some(()).ok_or_else(|| unknown(id))
 }
 
-fn unknown(id: &str) -> Refusal {
-    Refusal::new(NOT_FOUND).with_detail(format!("the account has no schedule of exports {id}"))
+fn unknown(id: &str) -> AppError {
+    AppError::new(NOT_FOUND).with_detail(format!("the account has no schedule of exports {id}"))
 }
 
 /// Orders the exports of schedules that are due. One that was due several times while nobody looked

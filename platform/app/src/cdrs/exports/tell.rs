@@ -1,7 +1,7 @@
 //! Tells a customer's system that a file is ready, or will never be: the addition `cdr.export`.
 
 use crate::auth::{Granted, Scope, ScopeKind};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::error_code::{BAD_PARAMETER, NO_CDR_URL, SCOPE_MISSING};
 use yunling_domain::{IdKind, Micros};
@@ -25,20 +25,20 @@ pub(super) fn check<S: ScopeKind>(
     app: &App,
     caller: &Granted<S>,
     wanted: &ExportOrder,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     let is_sent = wanted.format == ExportFormat::Push || wanted.tells.is_some();
     if is_sent && !caller.scopes().include(Scope::ResendDeliveries) {
         let detail = format!("callbacks need the scope {}", Scope::ResendDeliveries);
-        return Err(Refusal::new(SCOPE_MISSING).with_detail(detail));
+        return Err(AppError::new(SCOPE_MISSING).with_detail(detail));
     }
     let Some(application) = &wanted.tells else { return Ok(()) };
     if app.directory().application(caller.account(), application).is_none() {
         let detail = format!("the account has no application {application}");
-        return Err(Refusal::field(BAD_PARAMETER, FIELD, detail));
+        return Err(AppError::field(BAD_PARAMETER, FIELD, detail));
     }
     if push::url(app, caller.account(), application).is_none() {
         let detail = format!("the application {application} has no cdr_url");
-        return Err(Refusal::field(NO_CDR_URL, FIELD, detail));
+        return Err(AppError::field(NO_CDR_URL, FIELD, detail));
     }
     Ok(())
 }

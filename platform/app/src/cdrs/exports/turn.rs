@@ -2,7 +2,7 @@
 
 use super::{file, push, tell};
 use crate::App;
-use crate::cdrs::compose::Sight;
+use crate::cdrs::compose::Visibility;
 use crate::jobs::{self, Trouble, Unfinished};
 use serde_json::json;
 use std::io;
@@ -93,7 +93,7 @@ pub(super) enum Stopped {
 /// # Errors
 /// The database cannot be written.
 pub async fn write_due(app: &App, pace: &Pace) -> Result<u32, StoreError> {
-    let Ok(_at_it) = app.export_desk().writing.try_acquire() else { return Ok(0) };
+    let Ok(_at_it) = app.export_context().writing.try_acquire() else { return Ok(0) };
     let mut turns = 0;
     while !app.is_draining() && write_one(app, pace).await? {
         turns += 1;
@@ -187,7 +187,7 @@ async fn one_turn(
         Err(stopped) => {
             metrics::counter!("yunling_exports_stopped_total").increment(1);
             let now = app.clock().now();
-            let stuck_ms = app.export_desk().stuck.stopped(id, &export.progress, now);
+            let stuck_ms = app.export_context().stuck.stopped(id, &export.progress, now);
             if stuck_ms > GIVE_UP_MS {
                 tracing::error!(export = id, error = %stopped, "an export has failed");
                 let failure = match stopped {
@@ -296,7 +296,7 @@ pub(super) async fn read(
     let part = Part { after: after.as_ref(), limit, skip: 0, scanned_rows: pace.scanned_rows };
     let reader = app.store().reader();
     let found = cdrs::find(reader, &ordered.account, &ordered.filter, &part).await?;
-    let sight = Sight { numbers: ordered.sees_numbers, recordings: ordered.sees_recordings };
+    let sight = Visibility { numbers: ordered.sees_numbers, recordings: ordered.sees_recordings };
     let records = crate::cdrs::compose(app, &ordered.account, sight, &found.rows).await?;
     let last = found.rows.last().map(|row| row.started_at);
     Ok(Page { records, reached_at: found.scanned_until.or(last), next: found.next })

@@ -6,7 +6,7 @@ use super::{Accepted, Envelope, ROUTE, gate};
 use crate::callbacks;
 use crate::config::directory::{Account, Application};
 use crate::requests::click_spec::{ClickSpec, Side};
-use crate::{App, Refusal, requests};
+use crate::{App, AppError, requests};
 use yunling_domain::{CallId, ConversationId, IdKind, Micros, RequestId};
 use yunling_store::RequestKind;
 use yunling_store::attempts::{AttemptLane, NewAttempt};
@@ -34,7 +34,7 @@ struct Line<'a> {
 impl Drop for Line<'_> {
     fn drop(&mut self) {
         if !self.is_taken_over
-            && let Some(talks) = self.app.talks()
+            && let Some(talks) = self.app.conversations()
         {
             talks.release(self.conversation);
         }
@@ -49,14 +49,14 @@ pub(super) async fn store(
     passed: Passed,
     envelope: Envelope,
     now: Micros,
-) -> Result<Accepted, Refusal> {
+) -> Result<Accepted, AppError> {
     let accepted = Accepted {
         conversation: ConversationId::new(app.ids().mint(IdKind::Conversation)),
         request: RequestId::new(app.ids().mint(IdKind::Request)),
         replayed: false,
     };
     // In a process that makes no calls the limit is asked for when another one claims the row.
-    if let Some(talks) = app.talks() {
+    if let Some(talks) = app.conversations() {
         let turns = gate::Turns::begin(app);
         let (conversation, side) = (&accepted.conversation, &passed.caller);
         while let Err(busy) = talks.reserve(&account.id, &application.id, conversation, side) {

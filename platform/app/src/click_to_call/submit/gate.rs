@@ -4,7 +4,7 @@
 use crate::config::directory::Application;
 use crate::ports::Busy;
 use crate::requests::click_spec::Side;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::time::Duration;
 use yunling_domain::error_code::{
     ACCOUNT_AT_LIMIT, ALL_TRUNKS_DOWN, DESTINATION_NOT_ALLOWED, TRUNK_AT_LIMIT,
@@ -25,7 +25,7 @@ pub(crate) fn ask(
     (field, to): (&str, &Number),
     (line_field, line): (&str, Option<&Number>),
     now: Micros,
-) -> Result<(Side, &'static str), Refusal> {
+) -> Result<(Side, &'static str), AppError> {
     let (directory, trunks_down) = (app.directory(), app.trunks().known_down());
     let facts = Facts {
         to,
@@ -44,24 +44,24 @@ pub(crate) fn ask(
         }
         Decision::Refuse { code, rule } => {
             let by_line = code.name.starts_with("caller_id");
-            Err(Refusal::field(code, if by_line { line_field } else { field }, rule.en()))
+            Err(AppError::field(code, if by_line { line_field } else { field }, rule.en()))
         }
         Decision::Defer { rule, .. } => {
-            Err(Refusal::field(DESTINATION_NOT_ALLOWED, field, rule.en()))
+            Err(AppError::field(DESTINATION_NOT_ALLOWED, field, rule.en()))
         }
     }
 }
 
 /// Why no line could be had, as the caller is told.
-pub(crate) fn busy(busy: Busy) -> Refusal {
+pub(crate) fn busy(busy: Busy) -> AppError {
     match busy {
         Busy::Limit(limit) if limit == "account" => {
-            Refusal::new(ACCOUNT_AT_LIMIT).retry_after(LINE_RETRY_S)
+            AppError::new(ACCOUNT_AT_LIMIT).retry_after(LINE_RETRY_S)
         }
         // Which trunk it is, is the operator's matter.
-        Busy::Limit(_) | Busy::Paced(_) => Refusal::new(TRUNK_AT_LIMIT).retry_after(LINE_RETRY_S),
-        Busy::TrunksDown => Refusal::new(ALL_TRUNKS_DOWN),
-        Busy::Refused { code, rule: _ } => Refusal::new(code),
+        Busy::Limit(_) | Busy::Paced(_) => AppError::new(TRUNK_AT_LIMIT).retry_after(LINE_RETRY_S),
+        Busy::TrunksDown => AppError::new(ALL_TRUNKS_DOWN),
+        Busy::Refused { code, rule: _ } => AppError::new(code),
     }
 }
 

@@ -11,7 +11,7 @@ pub use request::{Action, ClickRequest};
 use crate::auth::{Dial, Granted, Page};
 use crate::requests::idempotency;
 use crate::requests::idempotency::Idempotency;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde::{Deserialize, Serialize};
 use yunling_domain::error_code::UNKNOWN_APPLICATION;
 use yunling_domain::{ApplicationId, ConversationId, RequestId};
@@ -48,7 +48,7 @@ pub struct Accepted {
 /// caller, and stores request and attempt in one transaction.
 ///
 /// # Errors
-/// [`Refusal`] with the code of what is wrong or in the way. What was refused causes no call and no
+/// [`AppError`] with the code of what is wrong or in the way. What was refused causes no call and no
 /// callback.
 pub async fn submit(
     app: &App,
@@ -56,7 +56,7 @@ pub async fn submit(
     application: &ApplicationId,
     request: &ClickRequest,
     envelope: Envelope,
-) -> Result<Accepted, Refusal> {
+) -> Result<Accepted, AppError> {
     let outcome = decide_and_store(app, caller, application, request, envelope).await;
     match &outcome {
         Ok(accepted) if accepted.replayed => {}
@@ -77,7 +77,7 @@ async fn decide_and_store(
     application: &ApplicationId,
     request: &ClickRequest,
     envelope: Envelope,
-) -> Result<Accepted, Refusal> {
+) -> Result<Accepted, AppError> {
     if let Some(idempotency) = &envelope.idempotency
         && let Some(earlier) =
             idempotency::earlier_answer(app, caller.account(), ROUTE, idempotency).await?
@@ -90,7 +90,7 @@ async fn decide_and_store(
         let application = account.applications.get(application)?;
         Some((account, application))
     });
-    let (account, application) = found.ok_or_else(|| Refusal::new(UNKNOWN_APPLICATION))?;
+    let (account, application) = found.ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let checked = validate::click(request, application, envelope.page.as_ref())?;
 
     let now = app.clock().now();

@@ -1,6 +1,6 @@
 //! The fields of click-to-call's requests, from JSON or from a form: both are read alike.
 
-use crate::Refusal;
+use crate::AppError;
 use crate::requests::fields::{FieldText, bad, json_fields, missing};
 use serde_json::{Map, Value};
 use yunling_domain::error_code::{BAD_PARAMETER, MALFORMED_JSON};
@@ -76,7 +76,7 @@ impl ClickRequest {
     ///
     /// # Errors
     /// `MALFORMED_JSON`: it is neither, or not UTF-8.
-    pub fn from_body(content_type: Option<&str>, body: &[u8]) -> Result<Self, Refusal> {
+    pub fn from_body(content_type: Option<&str>, body: &[u8]) -> Result<Self, AppError> {
         let first = body.iter().find(|byte| !byte.is_ascii_whitespace());
         let is_form =
             content_type.is_some_and(is_form) && !matches!(first, Some(b'{' | b'[' | 0xEF));
@@ -118,7 +118,7 @@ impl ClickRequest {
     ///
     /// # Errors
     /// `MISSING_PARAMETER`, `BAD_PARAMETER` for `action`.
-    pub fn action(&self, taken: &[Action]) -> Result<Action, Refusal> {
+    pub fn action(&self, taken: &[Action]) -> Result<Action, AppError> {
         let expected = || {
             let names: Vec<_> = taken.iter().map(|action| action.as_str()).collect();
             bad("action", format!("expected {} here", names.join(" or ")))
@@ -141,16 +141,16 @@ fn is_form(content_type: &str) -> bool {
 }
 
 /// The first of several fields of one name counts.
-fn form_fields(body: &[u8]) -> Result<Map<String, Value>, Refusal> {
+fn form_fields(body: &[u8]) -> Result<Map<String, Value>, AppError> {
     let mut fields = Map::new();
     for (name, value) in url::form_urlencoded::parse(body) {
         // The decoder puts U+FFFD where bytes are no UTF-8.
         if value.contains('\u{FFFD}') || name.contains('\u{FFFD}') {
-            return Err(Refusal::new(MALFORMED_JSON).with_detail("the form is not UTF-8"));
+            return Err(AppError::new(MALFORMED_JSON).with_detail("the form is not UTF-8"));
         }
         if value.contains('\0') || name.contains('\0') {
             let detail = "a text holds %00: expected texts without that character";
-            return Err(Refusal::new(BAD_PARAMETER).with_detail(detail));
+            return Err(AppError::new(BAD_PARAMETER).with_detail(detail));
         }
         fields.entry(name.into_owned()).or_insert_with(|| Value::String(value.trim().to_owned()));
     }

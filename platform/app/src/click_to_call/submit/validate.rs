@@ -2,7 +2,7 @@
 //! media library lacks. Rules: docs/spec/RESOLUTIONS.md, "Click-to-call surface".
 
 use super::request::ClickRequest;
-use crate::Refusal;
+use crate::AppError;
 use crate::auth::Page;
 use crate::config::directory::Application;
 use crate::requests::click_spec::VoiceNames;
@@ -49,7 +49,7 @@ pub(super) fn click(
     request: &ClickRequest,
     application: &Application,
     page: Option<&Page>,
-) -> Result<Checked, Refusal> {
+) -> Result<Checked, AppError> {
     let request = &match page {
         Some(page) => within_its_token(request, page)?,
         None => request.clone(),
@@ -87,7 +87,7 @@ pub(super) fn click(
 pub(crate) fn addition(
     request: &ClickRequest,
     application: &Application,
-) -> Result<CheckedAddition, Refusal> {
+) -> Result<CheckedAddition, AppError> {
     let callee = required("callee", &request.callee)?;
     let checked = CheckedAddition {
         callee: number("callee", callee)?,
@@ -103,7 +103,7 @@ pub(crate) fn addition(
 
 /// What the browser token settles is not the page's to choose; nor are addresses of callbacks, by
 /// which a page could have the call's record sent elsewhere.
-fn within_its_token(request: &ClickRequest, page: &Page) -> Result<ClickRequest, Refusal> {
+fn within_its_token(request: &ClickRequest, page: &Page) -> Result<ClickRequest, AppError> {
     let mut request = request.clone();
     for (field, given) in [("statusUrl", &request.status_url), ("cdrUrl", &request.cdr_url)] {
         if *given != FieldText::Absent {
@@ -130,15 +130,15 @@ fn within_its_token(request: &ClickRequest, page: &Page) -> Result<ClickRequest,
     Ok(request)
 }
 
-fn line(field: &str, text: &FieldText) -> Result<Option<Number>, Refusal> {
+fn line(field: &str, text: &FieldText) -> Result<Option<Number>, AppError> {
     optional(field, text)?.map(|text| number(field, text)).transpose()
 }
 
-fn name(field: &str, text: &FieldText) -> Result<Option<String>, Refusal> {
+fn name(field: &str, text: &FieldText) -> Result<Option<String>, AppError> {
     Ok(optional(field, text)?.map(|name| name.trim().to_owned()))
 }
 
-fn voices(request: &ClickRequest) -> Result<VoiceNames, Refusal> {
+fn voices(request: &ClickRequest) -> Result<VoiceNames, AppError> {
     Ok(VoiceNames {
         greet: name("greetVoice", &request.greet_voice)?,
         ringback: name("ringbackVoice", &request.ringback_voice)?,
@@ -148,7 +148,7 @@ fn voices(request: &ClickRequest) -> Result<VoiceNames, Refusal> {
     })
 }
 
-fn voices_are_there(voices: &VoiceNames, application: &Application) -> Result<(), Refusal> {
+fn voices_are_there(voices: &VoiceNames, application: &Application) -> Result<(), AppError> {
     let named = [
         ("greetVoice", &voices.greet),
         ("ringbackVoice", &voices.ringback),

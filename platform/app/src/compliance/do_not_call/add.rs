@@ -2,7 +2,7 @@
 
 use super::{note, stored};
 use crate::auth::{Granted, SendNotices};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::do_not_call::{self, Listed};
 use yunling_store::{Lane, StoreError};
@@ -17,7 +17,7 @@ pub async fn run(
     caller: &Granted<SendNotices>,
     number: &str,
     text: &str,
-) -> Result<bool, Refusal> {
+) -> Result<bool, AppError> {
     let now = app.clock().now();
     let number = stored("number", number)?;
     let listed = Listed {

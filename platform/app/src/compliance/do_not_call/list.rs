@@ -2,7 +2,7 @@
 
 use super::stored;
 use crate::auth::{Granted, ReadCalls};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_store::do_not_call::{self, Listed};
 use yunling_store::{Page, PageRequest};
 
@@ -15,7 +15,7 @@ pub async fn run(
     caller: &Granted<ReadCalls>,
     number: Option<&str>,
     page: &PageRequest,
-) -> Result<Page<Listed>, Refusal> {
+) -> Result<Page<Listed>, AppError> {
     let number = number.map(|text| stored("number", text)).transpose()?;
     let reader = app.store().reader();
     Ok(do_not_call::list(reader, caller.account(), number.as_deref(), page).await?)

@@ -5,7 +5,7 @@ pub mod list;
 pub mod remove;
 pub mod upload;
 
-use crate::Refusal;
+use crate::AppError;
 use crate::requests::fields::number;
 
 /// The longest note, characters.
@@ -15,7 +15,7 @@ const NOTE_CHARS: usize = 200;
 ///
 /// # Errors
 /// `BAD_NUMBER`.
-fn stored(field: &str, text: &str) -> Result<String, Refusal> {
+fn stored(field: &str, text: &str) -> Result<String, AppError> {
     Ok(number(field, text)?.stored())
 }
 

@@ -2,7 +2,7 @@
 
 use super::stored;
 use crate::auth::{Granted, SendNotices};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::{Lane, StoreError, do_not_call};
@@ -11,7 +11,7 @@ use yunling_store::{Lane, StoreError, do_not_call};
 ///
 /// # Errors
 /// `BAD_NUMBER`; `NOT_FOUND` where it was not there.
-pub async fn run(app: &App, caller: &Granted<SendNotices>, number: &str) -> Result<(), Refusal> {
+pub async fn run(app: &App, caller: &Granted<SendNotices>, number: &str) -> Result<(), AppError> {
     let number = stored("number", number)?;
     let entry = AuditEntry {
         at: app.clock().now(),
@@ -38,5 +38,5 @@ pub async fn run(app: &App, caller: &Granted<SendNotices>, number: &str) -> Resu
     if removed {
         return Ok(());
     }
-    Err(Refusal::new(NOT_FOUND).with_detail("the number is not on the list"))
+    Err(AppError::new(NOT_FOUND).with_detail("the number is not on the list"))
 }

@@ -3,7 +3,7 @@
 use super::note;
 use crate::auth::{Granted, SendNotices};
 use crate::requests::list_text;
-use crate::{App, Refusal, background};
+use crate::{App, AppError, background};
 use std::collections::HashSet;
 use std::sync::Arc;
 use yunling_domain::csv;
@@ -40,17 +40,17 @@ pub async fn run(
     app: &App,
     caller: &Granted<SendNotices>,
     file: Arc<[u8]>,
-) -> Result<Uploaded, Refusal> {
+) -> Result<Uploaded, AppError> {
     if file.is_empty() {
         let expected = "the file is empty: expected a number on each line";
-        return Err(Refusal::field(BAD_PARAMETER, "body", expected));
+        return Err(AppError::field(BAD_PARAMETER, "body", expected));
     }
     let (now, who) = (app.clock().now(), caller.who().to_owned());
     let added_by = who.clone();
     let reading = background::run(move || read(&file, &added_by, now));
     let (listed, mut uploaded) = reading.await.unwrap_or_else(|error| {
         tracing::error!(%error, "reading a do-not-call list failed");
-        Err(Refusal::new(INTERNAL))
+        Err(AppError::new(INTERNAL))
     })?;
     let writer = app.store().writer();
     for turn in listed.chunks(BULK_ROWS) {
@@ -77,12 +77,12 @@ pub async fn run(
             Box::pin(async move { audit::append(tx, &entry).await })
         })
         .await
-        .map_err(|error: StoreError| Refusal::from(error))?;
+        .map_err(|error: StoreError| AppError::from(error))?;
     app.poke().dispatcher();
     Ok(uploaded)
 }
 
-fn read(file: &[u8], added_by: &str, now: Micros) -> Result<(Vec<Listed>, Uploaded), Refusal> {
+fn read(file: &[u8], added_by: &str, now: Micros) -> Result<(Vec<Listed>, Uploaded), AppError> {
     let text = list_text::read(file)?;
     let (mut listed, mut uploaded) = (Vec::new(), Uploaded::default());
     let mut seen = HashSet::new();

@@ -1,7 +1,7 @@
 //! From where an API key may be used.
 
 use super::Directory;
-use crate::Refusal;
+use crate::AppError;
 use crate::config::settings::Cidr;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -31,19 +31,19 @@ impl AllowedAddresses {
         directory: &Directory,
         minter: Option<&str>,
         texts: &[String],
-    ) -> Result<Self, Refusal> {
+    ) -> Result<Self, AppError> {
         let allowed = Self::read(texts)?;
         let minter = minter.and_then(|minter| directory.credential_named(minter));
         if minter.is_some_and(|minter| !minter.allowed_addresses.cover(&allowed)) {
             let detail =
                 "an API key hands on only addresses that it has: expected ranges within its own";
-            return Err(Refusal::field(ADDRESS_NOT_ALLOWED, FIELD, detail));
+            return Err(AppError::field(ADDRESS_NOT_ALLOWED, FIELD, detail));
         }
         Ok(allowed)
     }
 
-    fn read(texts: &[String]) -> Result<Self, Refusal> {
-        let bad = |detail: String| Err(Refusal::field(BAD_PARAMETER, FIELD, detail));
+    fn read(texts: &[String]) -> Result<Self, AppError> {
+        let bad = |detail: String| Err(AppError::field(BAD_PARAMETER, FIELD, detail));
         if texts.len() > MAX_RANGES {
             return bad(format!("expected at most {MAX_RANGES}, found {}", texts.len()));
         }
@@ -102,7 +102,7 @@ mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
 
-    fn read(texts: &[&str]) -> Result<AllowedAddresses, Refusal> {
+    fn read(texts: &[&str]) -> Result<AllowedAddresses, AppError> {
         let texts: Vec<String> = texts.iter().map(|text| (*text).to_owned()).collect();
         AllowedAddresses::read(&texts)
     }

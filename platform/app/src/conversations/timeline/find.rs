@@ -1,7 +1,7 @@
 //! Which conversation an identifier means.
 
 use crate::auth::{Granted, ReadCalls};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::{MANY_CONVERSATIONS, NOT_FOUND};
 use yunling_domain::{CallId, ConversationId, RequestId};
 use yunling_store::calls::{self, CallFilter};
@@ -16,7 +16,7 @@ pub(super) async fn find(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &str,
-) -> Result<ConversationId, Refusal> {
+) -> Result<ConversationId, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
     let call = CallId::new(id);
     if let Some(record) = calls::get(reader, account, &call).await? {
@@ -30,7 +30,7 @@ pub(super) async fn find(
         return Ok(ConversationId::new(id));
     };
     if matches!(found.accepted.kind, RequestKind::Batch | RequestKind::Campaign) {
-        return Err(Refusal::new(MANY_CONVERSATIONS));
+        return Err(AppError::new(MANY_CONVERSATIONS));
     }
     let attempts = attempts::of_request(reader, account, &request).await?;
     if let Some(first) = attempts.into_iter().next() {
@@ -44,7 +44,7 @@ pub(super) async fn find(
     first.map(|record| record.conversation_id).ok_or_else(|| unknown(id))
 }
 
-pub(super) fn unknown(id: &str) -> Refusal {
+pub(super) fn unknown(id: &str) -> AppError {
     let detail = format!("the account has no conversation, call or request {id}");
-    Refusal::new(NOT_FOUND).with_detail(detail)
+    AppError::new(NOT_FOUND).with_detail(detail)
 }

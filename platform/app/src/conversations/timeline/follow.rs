@@ -7,7 +7,7 @@ use super::find::{find, unknown};
 use crate::auth::{Granted, ReadCalls};
 use crate::conversations;
 use crate::conversations::follow::Followed;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::collections::{HashSet, VecDeque};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -42,7 +42,11 @@ enum Stage {
 ///
 /// # Errors
 /// `NOT_FOUND`, `MANY_CONVERSATIONS`; `TOO_MANY_STREAMS`.
-pub async fn follow(app: &App, caller: Granted<ReadCalls>, id: &str) -> Result<Following, Refusal> {
+pub async fn follow(
+    app: &App,
+    caller: Granted<ReadCalls>,
+    id: &str,
+) -> Result<Following, AppError> {
     let conversation = find(app, &caller, id).await?;
     let click = clicks::get(app.store().reader(), caller.account(), &conversation).await?;
     let events = conversations::follow(app, caller, conversation, None).await?;

@@ -8,7 +8,7 @@ use super::story::read as read_story;
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
 use crate::requests::click_spec::ClickSpec;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::words::Words;
 use yunling_domain::{ApplicationId, ConversationId, Micros, RequestId};
 use yunling_store::attempts::{self, Attempt};
@@ -59,7 +59,7 @@ pub struct Timeline {
 ///
 /// # Errors
 /// `NOT_FOUND`, for another account's too; `MANY_CONVERSATIONS` for a batch or a campaign.
-pub async fn get(app: &App, caller: &Granted<ReadCalls>, id: &str) -> Result<Timeline, Refusal> {
+pub async fn get(app: &App, caller: &Granted<ReadCalls>, id: &str) -> Result<Timeline, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
     let conversation = find(app, caller, id).await?;
     let mut story = read_story(app, account, &conversation).await?.ok_or_else(|| unknown(id))?;

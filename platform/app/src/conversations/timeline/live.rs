@@ -4,7 +4,7 @@ use super::get::{furthest, parties};
 use super::leg::Leg;
 use crate::auth::{Granted, ReadCalls};
 use crate::compliance::number_privacy;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use yunling_domain::{ApplicationId, ConversationId, Micros, RequestId};
 use yunling_store::RequestKind;
@@ -44,7 +44,7 @@ pub async fn live(
     app: &App,
     caller: &Granted<ReadCalls>,
     limit: u32,
-) -> Result<Vec<LiveConversation>, Refusal> {
+) -> Result<Vec<LiveConversation>, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
     let rows = attempts::held(reader, account, u64::from(limit) * LEGS_EACH).await?;
     let asked: BTreeSet<RequestId> = rows.iter().map(|row| row.queued.request_id.clone()).collect();

@@ -4,7 +4,7 @@ use super::validate::{Callee, Checked};
 use super::{Accepted, Envelope, Passed, Single};
 use crate::callbacks;
 use crate::config::directory::{Account, Application};
-use crate::{App, Refusal, requests};
+use crate::{App, AppError, requests};
 use yunling_domain::{CallId, ConversationId, IdKind, RequestId};
 use yunling_store::attempts::NewAttempt;
 use yunling_store::deliveries::UrlSource;
@@ -18,7 +18,7 @@ pub(super) async fn store(
     checked: Checked<Callee>,
     passed: Passed,
     envelope: Envelope,
-) -> Result<Accepted, Refusal> {
+) -> Result<Accepted, AppError> {
     let now = passed.asked_at;
     let accepted = Accepted {
         request_id: RequestId::new(app.ids().mint(IdKind::Request)),

@@ -16,7 +16,7 @@ use crate::requests::capacity::Taking;
 use crate::requests::fields::FieldText;
 use crate::requests::idempotency;
 use crate::requests::idempotency::Idempotency;
-use crate::{App, Refusal, compliance};
+use crate::{App, AppError, compliance};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use validate::{Callee, Checked};
@@ -57,7 +57,7 @@ impl Accepted {
 /// codes), asks the gate, and stores request and attempt in one transaction.
 ///
 /// # Errors
-/// [`Refusal`]: `-3` for the appid, `-4` for any other field, `-5` where the gate or the queue's
+/// [`AppError`]: `-3` for the appid, `-4` for any other field, `-5` where the gate or the queue's
 /// limit refuses, `-6` where every allowed trunk is known to be down, `-5` for faults of the
 /// platform's. What was refused causes no call and no callback.
 pub async fn submit(
@@ -65,7 +65,7 @@ pub async fn submit(
     caller: &Granted<SendNotices>,
     request: &NoticeRequest,
     envelope: Envelope,
-) -> Result<Accepted, Refusal> {
+) -> Result<Accepted, AppError> {
     let check = |application: &Application| validate::check(request, application, validate::callee);
     submit(app, Single::Notice, caller, &request.appid, check, envelope).await
 }
@@ -76,9 +76,9 @@ pub(crate) async fn submit(
     single: Single,
     caller: &Granted<SendNotices>,
     appid: &FieldText,
-    check: impl FnOnce(&Application) -> Result<Checked<Callee>, Refusal>,
+    check: impl FnOnce(&Application) -> Result<Checked<Callee>, AppError>,
     envelope: Envelope,
-) -> Result<Accepted, Refusal> {
+) -> Result<Accepted, AppError> {
     let outcome = decide_and_store(app, single, caller, appid, check, envelope).await;
     let kind = single.kind().as_str();
     match &outcome {
@@ -89,7 +89,7 @@ pub(crate) async fn submit(
     outcome
 }
 
-pub(crate) fn count_refusal(kind: &'static str, refusal: &Refusal) {
+pub(crate) fn count_refusal(kind: &'static str, refusal: &AppError) {
     let code = refusal.code.name;
     metrics::counter!("yunling_requests_refused_total", "kind" => kind, "code" => code)
         .increment(1);
@@ -100,9 +100,9 @@ async fn decide_and_store(
     single: Single,
     caller: &Granted<SendNotices>,
     appid: &FieldText,
-    check: impl FnOnce(&Application) -> Result<Checked<Callee>, Refusal>,
+    check: impl FnOnce(&Application) -> Result<Checked<Callee>, AppError>,
     envelope: Envelope,
-) -> Result<Accepted, Refusal> {
+) -> Result<Accepted, AppError> {
     if let Some(key) = &envelope.idempotency {
         let account = caller.account();
         let earlier =
@@ -114,7 +114,7 @@ async fn decide_and_store(
     app.takes_requests()?;
     let directory = app.directory();
     let account =
-        directory.account(caller.account()).ok_or_else(|| Refusal::new(UNKNOWN_APPLICATION))?;
+        directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let application = application(account, appid)?;
     let checked = check(application)?;
 
@@ -144,11 +144,11 @@ async fn decide_and_store(
 pub(crate) fn application<'a>(
     account: &'a Account,
     appid: &FieldText,
-) -> Result<&'a Arc<Application>, Refusal> {
+) -> Result<&'a Arc<Application>, AppError> {
     let Some(text) = appid.text() else {
         return Err(match appid {
-            FieldText::Absent => Refusal::field(MISSING_APPLICATION, "appid", "missing appid"),
-            _ => Refusal::field(
+            FieldText::Absent => AppError::field(MISSING_APPLICATION, "appid", "missing appid"),
+            _ => AppError::field(
                 UNKNOWN_APPLICATION,
                 "appid",
                 "expected the application's appid, a text",
@@ -159,7 +159,7 @@ pub(crate) fn application<'a>(
     account
         .applications
         .get(&id)
-        .ok_or_else(|| Refusal::field(UNKNOWN_APPLICATION, "appid", UNKNOWN_APPLICATION.en))
+        .ok_or_else(|| AppError::field(UNKNOWN_APPLICATION, "appid", UNKNOWN_APPLICATION.en))
 }
 
 /// What the gate let through.
@@ -177,7 +177,7 @@ pub(crate) fn ask_gate(
     (to, callee): (&Number, CalleeFacts),
     from: Option<&Number>,
     now: Micros,
-) -> Result<Passed, Refusal> {
+) -> Result<Passed, AppError> {
     let (directory, trunks_down) = (app.directory(), app.trunks().known_down());
     let facts = Facts {
         to,
@@ -192,14 +192,14 @@ pub(crate) fn ask_gate(
         Decision::Allow { from, rule, .. } => {
             Ok(Passed { from, rule: rule.name(), due_at: now, asked_at: now })
         }
-        Decision::Refuse { code, rule } => Err(Refusal::new(code).with_detail(rule.en())),
+        Decision::Refuse { code, rule } => Err(AppError::new(code).with_detail(rule.en())),
         // Which line it will show is settled when it is due; until then it is asked for as it came.
         Decision::Defer { rule, until } => {
             let from = from
                 .cloned()
                 .or_else(|| application.caller_ids.first().map(|id| id.number.clone()));
             let from =
-                from.ok_or_else(|| Refusal::new(yunling_domain::error_code::NO_CALLER_ID))?;
+                from.ok_or_else(|| AppError::new(yunling_domain::error_code::NO_CALLER_ID))?;
             Ok(Passed { from, rule: rule.name(), due_at: until, asked_at: now })
         }
     }

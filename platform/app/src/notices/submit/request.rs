@@ -1,6 +1,6 @@
 //! The fields of VoiceNotices' request.
 
-use crate::Refusal;
+use crate::AppError;
 use crate::requests::fields::{FieldText, json_fields};
 use serde_json::{Map, Value};
 
@@ -39,7 +39,7 @@ impl NoticeRequest {
     ///
     /// # Errors
     /// `MALFORMED_JSON` (`-2`): it is not a JSON object in UTF-8; the detail says where.
-    pub fn from_body(body: &[u8]) -> Result<Self, Refusal> {
+    pub fn from_body(body: &[u8]) -> Result<Self, AppError> {
         json_fields(body).map(|fields| Self::from_fields(&fields))
     }
 

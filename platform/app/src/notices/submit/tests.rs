@@ -27,11 +27,11 @@ fn with(changes: Value) -> Value {
     body
 }
 
-async fn send(world: &World, body: &Value) -> Result<Accepted, Refusal> {
+async fn send(world: &World, body: &Value) -> Result<Accepted, AppError> {
     send_with(world, body, None).await
 }
 
-async fn send_with(world: &World, body: &Value, key: Option<&str>) -> Result<Accepted, Refusal> {
+async fn send_with(world: &World, body: &Value, key: Option<&str>) -> Result<Accepted, AppError> {
     let text = body.to_string();
     let idempotency = key.map(|key| Idempotency::new(key, text.as_bytes())).transpose()?;
     let envelope = Envelope { api_version: "v1".into(), idempotency, traceparent: None };

@@ -3,7 +3,7 @@
 //! single fields.
 
 use super::request::NoticeRequest;
-use crate::Refusal;
+use crate::AppError;
 use crate::config::directory::Application;
 use crate::requests::fields::{
     FieldText, bad, media_is_there, missing, number, optional, parameter, required, url,
@@ -34,15 +34,15 @@ pub(crate) struct Callee {
     pub(crate) raw: String,
 }
 
-pub(crate) fn callee(text: &str) -> Result<Callee, Refusal> {
+pub(crate) fn callee(text: &str) -> Result<Callee, AppError> {
     Ok(Callee { number: voice_number("to", text)?, raw: text.to_owned() })
 }
 
 pub(crate) fn check<T>(
     request: &NoticeRequest,
     application: &Application,
-    callees: impl FnOnce(&str) -> Result<T, Refusal>,
-) -> Result<Checked<T>, Refusal> {
+    callees: impl FnOnce(&str) -> Result<T, AppError>,
+) -> Result<Checked<T>, AppError> {
     let to = required("to", &request.to)?;
     let contents = request.contents.as_ref().ok_or_else(|| missing("contents"))?;
     let to = callees(to)?;
@@ -73,18 +73,18 @@ pub(crate) fn check<T>(
     Ok(checked)
 }
 
-pub(crate) fn lang(field: impl Into<String>, text: &str) -> Result<Lang, Refusal> {
+pub(crate) fn lang(field: impl Into<String>, text: &str) -> Result<Lang, AppError> {
     text.trim().parse().map_err(|error| bad(field, error))
 }
 
-fn key(field: &str, text: &FieldText) -> Result<Option<KeyRule>, Refusal> {
+fn key(field: &str, text: &FieldText) -> Result<Option<KeyRule>, AppError> {
     let Some(text) = optional(field, text)? else {
         return Ok(None);
     };
     text.trim().parse().map(Some).map_err(|error| bad(field, error))
 }
 
-fn contents(value: &Value, default: Lang) -> Result<Vec<(Content, Lang)>, Refusal> {
+fn contents(value: &Value, default: Lang) -> Result<Vec<(Content, Lang)>, AppError> {
     let expected = || {
         bad(
             "contents",
@@ -106,7 +106,7 @@ fn contents(value: &Value, default: Lang) -> Result<Vec<(Content, Lang)>, Refusa
     items.iter().enumerate().map(|(index, item)| content(index, item, default)).collect()
 }
 
-fn content(index: usize, item: &Value, default: Lang) -> Result<(Content, Lang), Refusal> {
+fn content(index: usize, item: &Value, default: Lang) -> Result<(Content, Lang), AppError> {
     let at = |name: &str| format!("contents[{index}].{name}");
     let Value::Object(fields) = item else {
         return Err(bad(format!("contents[{index}]"), "expected an object with type and content"));
@@ -122,12 +122,12 @@ fn content(index: usize, item: &Value, default: Lang) -> Result<(Content, Lang),
         Err(error @ ContentError::UnknownType(_)) => Err(bad(at("type"), error)),
         Err(error @ ContentError::BadVoiceName) => Err(bad(at("content"), error)),
         Err(error @ ContentError::Unspeakable(_)) => {
-            Err(Refusal::field(UNSPEAKABLE, at("content"), error.to_string()))
+            Err(AppError::field(UNSPEAKABLE, at("content"), error.to_string()))
         }
     }
 }
 
-fn media_are_there(spec: &NoticeSpec, application: &Application) -> Result<(), Refusal> {
+fn media_are_there(spec: &NoticeSpec, application: &Application) -> Result<(), AppError> {
     let contents =
         spec.contents.iter().enumerate().filter_map(|(index, (content, _))| match content {
             Content::Voice { name } => Some((format!("contents[{index}].content"), name)),

@@ -11,7 +11,7 @@ use crate::config::documents::{DocumentFile, MediaDoc, ResourceKind, SecretName}
 use crate::config::stored::{SealedSecret, StoredSecret, seal_place};
 use crate::media;
 use crate::secrets::{ApiKey, PasswordHash, Plain, WebhookSecret};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::{AccountId, Micros};
 use yunling_store::audit::AuditEntry;
 use yunling_store::credentials::Credential;
@@ -45,7 +45,7 @@ pub enum ApplyError {
     Store(#[from] StoreError),
 }
 
-impl From<ApplyError> for Refusal {
+impl From<ApplyError> for AppError {
     fn from(error: ApplyError) -> Self {
         use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT};
         match error {
@@ -119,7 +119,7 @@ pub(crate) async fn carry_out(
     let committed = commit(app, prepared.version, prepared.operations, answer).await?;
     let Some(ended_sessions) = committed else { return Ok(None) };
     for session in ended_sessions {
-        app.sign_in_desk().learn(&session, false, app.clock().now());
+        app.sign_in_context().learn(&session, false, app.clock().now());
     }
     app.follow().await;
     Ok(Some(prepared.report))

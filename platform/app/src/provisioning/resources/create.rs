@@ -3,7 +3,7 @@ use super::{Editor, Put, Sent, get, moving};
 use crate::config::documents::ResourceKind;
 use crate::requests::condition::Condition;
 use crate::requests::idempotency::{Idempotency, earlier_answer};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use yunling_domain::AccountId;
@@ -34,7 +34,7 @@ pub async fn create(
     kind: ResourceKind,
     mut document: Map<String, Value>,
     idempotency: Option<Idempotency>,
-) -> Result<Created, Refusal> {
+) -> Result<Created, AppError> {
     if let Some(idempotency) = &idempotency
         && let Some(earlier) = earlier(app, editor, kind, idempotency).await?
     {
@@ -42,7 +42,7 @@ pub async fn create(
     }
     if document.contains_key("sid") {
         let detail = "it is minted here: PUT one that you name yourself";
-        return Err(Refusal::field(BAD_PARAMETER, "sid", detail));
+        return Err(AppError::field(BAD_PARAMETER, "sid", detail));
     }
     let mut bytes = [0; 16];
     app.random().fill(&mut bytes);
@@ -70,7 +70,7 @@ async fn earlier(
     editor: &Editor,
     kind: ResourceKind,
     idempotency: &Idempotency,
-) -> Result<Option<Created>, Refusal> {
+) -> Result<Option<Created>, AppError> {
     let account = AccountId::new(editor.reader.account.as_str());
     let known = earlier_answer(app, &account, kind.list(), idempotency).await?;
     let Some(Minted { sid }) = known else { return Ok(None) };

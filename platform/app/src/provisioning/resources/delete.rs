@@ -3,7 +3,7 @@ use crate::config::documents::ResourceKind;
 use crate::config::stored::Owner;
 use crate::provisioning::apply;
 use crate::requests::condition::Condition;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::{CONFLICT, RESOURCE_IN_USE};
 
 /// Deletes a resource, and what lies below it: an application's media library, everything of an
@@ -19,7 +19,7 @@ pub async fn delete(
     kind: ResourceKind,
     key: &str,
     condition: Condition,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     if matches!(editor.reader.area, Area::Users | Area::Media) {
         return Err(editor.reader.not_found(kind, key));
     }
@@ -31,13 +31,13 @@ pub async fn delete(
         condition.check(Some(row.version))?;
         rights::may_take_away(editor, kind)?;
         if let Ok(Owner::Set(set)) = row.owner.parse() {
-            return Err(Refusal::new(CONFLICT).with_detail(format!(
+            return Err(AppError::new(CONFLICT).with_detail(format!(
                 "the file set {set} manages this {kind} and would bring it back: take it out of the file and apply that with --prune, or detach it first"
             )));
         }
         if let Some(by) = plan.in_use_by() {
             let detail = format!("the {by} refers to it");
-            return Err(Refusal::new(RESOURCE_IN_USE).with_detail(detail));
+            return Err(AppError::new(RESOURCE_IN_USE).with_detail(detail));
         }
         if apply::carry_out(app, plan, &editor.who, None).await?.is_some() {
             return Ok(());

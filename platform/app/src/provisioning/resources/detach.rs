@@ -3,7 +3,7 @@ use super::{Editor, ResourceView, get, rights};
 use crate::accounts::users;
 use crate::config::documents::ResourceKind;
 use crate::config::stored::Owner;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::json;
 use yunling_domain::AccountId;
 use yunling_store::audit::{self, AuditEntry};
@@ -21,7 +21,7 @@ pub async fn detach(
     editor: &Editor,
     kind: ResourceKind,
     key: &str,
-) -> Result<ResourceView, Refusal> {
+) -> Result<ResourceView, AppError> {
     let row = editor.reader.row(app, kind, key).await?;
     let row = row.ok_or_else(|| editor.reader.not_found(kind, key))?;
     // A file that gives numbers would else be told of a conflict in place of being obeyed.

@@ -4,7 +4,7 @@ use super::{Editor, Reader, ResourceView};
 use crate::config::documents::Fields;
 use crate::config::documents::ResourceKind;
 use crate::provisioning::apply::{Action, FieldChange, Step};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::Value;
 use yunling_domain::error_code::{NOT_FOUND, OPERATORS_SETTING};
 use yunling_domain::{AccountId, Micros};
@@ -26,7 +26,7 @@ pub(super) async fn list(
     app: &App,
     reader: &Reader,
     page: &PageRequest,
-) -> Result<Page<ResourceView>, Refusal> {
+) -> Result<Page<ResourceView>, AppError> {
     let directory = app.directory();
     let own = AccountId::new(reader.account.as_str());
     let below = directory.accounts().filter(|account| account.parent.as_ref() == Some(&own));
@@ -58,22 +58,22 @@ pub(super) fn may_change(
     editor: &Editor,
     step: &Step,
     now: &Fields,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     let own = editor.reader.account.as_str();
     if now.get(PARENT).and_then(Value::as_str) != Some(own) {
         let detail = format!("expected your own account, {own}");
-        return Err(Refusal::field(OPERATORS_SETTING, PARENT, detail));
+        return Err(AppError::field(OPERATORS_SETTING, PARENT, detail));
     }
     if step.changes.iter().any(lifts_suspension) {
         let detail = "the account is suspended, and the platform's operator alone lifts that: leave it as it is";
-        return Err(Refusal::field(OPERATORS_SETTING, STATUS, detail));
+        return Err(AppError::field(OPERATORS_SETTING, STATUS, detail));
     }
     let limits_change = step.changes.iter().any(|change| change.field.starts_with("limits"));
     if step.action != Action::Create && !limits_change {
         return Ok(());
     }
     let directory = app.directory();
-    let above = directory.account(&AccountId::new(own)).ok_or_else(|| Refusal::new(NOT_FOUND))?;
+    let above = directory.account(&AccountId::new(own)).ok_or_else(|| AppError::new(NOT_FOUND))?;
     for (name, most) in [
         ("max_calls", above.limits.max_calls),
         ("max_cps", above.limits.max_cps),
@@ -87,7 +87,7 @@ pub(super) fn may_change(
             && given.is_some_and(|given| given > u64::from(most))
         {
             let detail = format!("expected at most {most}, which your own account has");
-            return Err(Refusal::field(OPERATORS_SETTING, format!("limits.{name}"), detail));
+            return Err(AppError::field(OPERATORS_SETTING, format!("limits.{name}"), detail));
         }
     }
     Ok(())

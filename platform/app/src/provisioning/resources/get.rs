@@ -1,6 +1,6 @@
 use super::{Reader, ResourceView};
 use crate::config::documents::ResourceKind;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 
 /// One resource.
 ///
@@ -11,7 +11,7 @@ pub async fn get(
     reader: &Reader,
     kind: ResourceKind,
     key: &str,
-) -> Result<ResourceView, Refusal> {
+) -> Result<ResourceView, AppError> {
     let row = reader.row(app, kind, key).await?;
     ResourceView::of(row.ok_or_else(|| reader.not_found(kind, key))?)
 }

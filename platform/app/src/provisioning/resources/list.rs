@@ -1,6 +1,6 @@
 use super::{Area, Reader, ResourceView, family};
 use crate::config::documents::ResourceKind;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::NOT_FOUND;
 use yunling_store::{Page, PageRequest, resources};
 
@@ -13,9 +13,9 @@ pub async fn list(
     reader: &Reader,
     kind: ResourceKind,
     page: &PageRequest,
-) -> Result<Page<ResourceView>, Refusal> {
+) -> Result<Page<ResourceView>, AppError> {
     if !reader.area.holds(kind) {
-        return Err(Refusal::new(NOT_FOUND));
+        return Err(AppError::new(NOT_FOUND));
     }
     let connection = app.store().reader();
     let found = match kind {

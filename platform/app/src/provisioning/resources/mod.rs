@@ -30,7 +30,7 @@ use crate::auth::{
     WriteMedia, WriteSettings,
 };
 use crate::config::documents::ResourceKind;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use std::sync::Arc;
 use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
 use yunling_store::resources::Resource;
@@ -179,7 +179,7 @@ impl Reader {
         app: &App,
         kind: ResourceKind,
         key: &str,
-    ) -> Result<Option<Resource>, Refusal> {
+    ) -> Result<Option<Resource>, AppError> {
         if !self.area.holds(kind) {
             return Err(self.not_found(kind, key));
         }
@@ -199,7 +199,7 @@ impl Reader {
 
     /// What is not there. Whoever asks for a sub-account is not told whether another has the sid, had
     /// it, or nobody ever did.
-    fn not_found(&self, kind: ResourceKind, key: &str) -> Refusal {
+    fn not_found(&self, kind: ResourceKind, key: &str) -> AppError {
         let detail = match self.area {
             Area::SubAccounts => format!(
                 "there is no account {key:?} below yours; a sid that was ever used is not given again"
@@ -208,11 +208,11 @@ impl Reader {
                 format!("there is no {kind} {key:?}")
             }
         };
-        Refusal::new(NOT_FOUND).with_detail(detail)
+        AppError::new(NOT_FOUND).with_detail(detail)
     }
 }
 
-fn moving() -> Refusal {
-    Refusal::new(CONFLICT)
+fn moving() -> AppError {
+    AppError::new(CONFLICT)
         .with_detail("the configuration is being changed by others all the time: try again")
 }

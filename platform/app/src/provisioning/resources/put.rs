@@ -6,7 +6,7 @@ use crate::provisioning::apply;
 use crate::provisioning::apply::{Action, ApplyError, Options, Plan, Step};
 use crate::requests::condition::Condition;
 use crate::secrets::Plain;
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::error_code::{BAD_PARAMETER, UNKNOWN_REFERENCE};
 use yunling_store::StoreError;
 use yunling_store::idempotency::{KeptAnswer, Known, lookup};
@@ -36,7 +36,7 @@ pub async fn put(
     key: &str,
     sent: Sent,
     condition: Condition,
-) -> Result<Put, Refusal> {
+) -> Result<Put, AppError> {
     put_answering(app, editor, (kind, key), sent, condition, None).await?.ok_or_else(moving)
 }
 
@@ -49,17 +49,17 @@ pub(super) async fn put_answering(
     sent: Sent,
     condition: Condition,
     answer: Option<KeptAnswer>,
-) -> Result<Option<Put>, Refusal> {
+) -> Result<Option<Put>, AppError> {
     for _ in 0..MOST_TRIES {
         let plan = plan(app, editor, kind, key, sent.clone(), condition).await?;
         if let Some(first) = plan.problems.first() {
             if let Some(field) = &first.field {
-                return Err(Refusal::field(BAD_PARAMETER, field, &first.problem));
+                return Err(AppError::field(BAD_PARAMETER, field, &first.problem));
             }
             let lines = plan.problems.iter().map(|problem| problem.problem.as_str());
             let detail = lines.collect::<Vec<_>>().join("\n");
             tracing::debug!(at = %first.at, "a document refers to what is not there");
-            return Err(Refusal::new(UNKNOWN_REFERENCE).with_detail(detail));
+            return Err(AppError::new(UNKNOWN_REFERENCE).with_detail(detail));
         }
         let is_new = plan.count(Action::Create) > 0;
         let minted = if plan.is_empty() {
@@ -102,7 +102,7 @@ pub async fn plan(
     key: &str,
     sent: Sent,
     condition: Condition,
-) -> Result<Plan, Refusal> {
+) -> Result<Plan, AppError> {
     for _ in 0..MOST_TRIES {
         let version = directory::stored_version(app).await?;
         let stored = match editor.reader.row(app, kind, key).await? {
@@ -139,13 +139,13 @@ pub async fn plan(
 
 /// `{set: true}` stands for the stored secret. Where there is none, the file of another resource was
 /// sent: what is made of it would have no password, and nobody would be told.
-fn keeps_what_is_there(sent: &Resource, stored: Option<&ResourceView>) -> Result<(), Refusal> {
+fn keeps_what_is_there(sent: &Resource, stored: Option<&ResourceView>) -> Result<(), AppError> {
     let is_merged = matches!(sent.kind, ResourceKind::Agent | ResourceKind::Trunk);
     let has = |name: SecretName| stored.is_some_and(|stored| stored.secrets.contains_key(&name));
     match sent.kept.iter().find(|name| is_merged && !has(**name)) {
         Some(name) => {
             let detail = "there is no stored one to keep: give another, or leave it out";
-            Err(Refusal::field(BAD_PARAMETER, name.as_str(), detail))
+            Err(AppError::field(BAD_PARAMETER, name.as_str(), detail))
         }
         None => Ok(()),
     }
@@ -153,11 +153,11 @@ fn keeps_what_is_there(sent: &Resource, stored: Option<&ResourceView>) -> Result
 
 /// Another value of a secret that is an initial value only: a file's is noted and left, a person's
 /// would seem to be taken. What is noted of a recording is about its sound.
-fn refuse_rotation(step: &Step) -> Result<(), Refusal> {
+fn refuse_rotation(step: &Step) -> Result<(), AppError> {
     match step.notes.first().filter(|_| step.kind != ResourceKind::Media) {
         Some(note) => {
             let (field, detail) = note.split_once(": ").unwrap_or(("", note));
-            Err(Refusal::field(BAD_PARAMETER, field, detail))
+            Err(AppError::field(BAD_PARAMETER, field, detail))
         }
         None => Ok(()),
     }

@@ -2,7 +2,7 @@
 
 use crate::config::documents::{MediaDoc, Resource, ResourceKind};
 use crate::media::import::Place;
-use crate::{App, Refusal, media};
+use crate::{App, AppError, media};
 use serde_json::Value;
 use yunling_domain::error_code::BAD_PARAMETER;
 use yunling_store::{media_blobs, resources};
@@ -13,7 +13,7 @@ use yunling_store::{media_blobs, resources};
 /// # Errors
 /// `OVERLOADED`: there is no such place. `BAD_PARAMETER`: the account has no such file. Files are stored
 /// once for all accounts, and whoever knows the hash of another's is not given it.
-pub(super) async fn find(app: &App, sent: &mut Resource) -> Result<Option<Place>, Refusal> {
+pub(super) async fn find(app: &App, sent: &mut Resource) -> Result<Option<Place>, AppError> {
     let fields = Value::Object(sent.doc.clone());
     let wanted: MediaDoc = serde_json::from_value(fields).map_err(|_| unknown())?;
     let (reader, kind) = (app.store().reader(), ResourceKind::Media.as_str());
@@ -30,7 +30,7 @@ pub(super) async fn find(app: &App, sent: &mut Resource) -> Result<Option<Place>
     Ok(Some(place))
 }
 
-fn unknown() -> Refusal {
+fn unknown() -> AppError {
     let detail = "the account has no file with this hash: upload it by PUT /api/v1/applications/{appid}/media/{mediaName}, or apply it with `yunling apply`";
-    Refusal::field(BAD_PARAMETER, "sha256", detail)
+    AppError::field(BAD_PARAMETER, "sha256", detail)
 }

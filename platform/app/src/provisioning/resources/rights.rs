@@ -4,7 +4,7 @@
 use super::{Editor, ResourceView, family};
 use crate::config::documents::ResourceKind;
 use crate::provisioning::apply::{Action, FieldChange, Step, Write};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde_json::Value;
 use yunling_domain::error_code::OPERATORS_SETTING;
 use yunling_domain::policy::voice_destinations;
@@ -39,7 +39,7 @@ pub(super) fn may_change(
     editor: &Editor,
     step: &Step,
     stored: Option<&ResourceView>,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     if editor.is_operator {
         return Ok(());
     }
@@ -55,7 +55,7 @@ pub(super) fn may_change(
         let top = change.field.split('.').next().unwrap_or_default();
         if operators_fields(step.kind).contains(&top) {
             let detail = format!("{top} is set by the platform's operator: leave it as it is");
-            return Err(Refusal::field(OPERATORS_SETTING, &change.field, detail));
+            return Err(AppError::field(OPERATORS_SETTING, &change.field, detail));
         }
         if step.kind == ResourceKind::Application && top == "destinations" {
             may_open(change, stored)?;
@@ -68,18 +68,18 @@ pub(super) fn may_change(
 ///
 /// # Errors
 /// `OPERATORS_SETTING`.
-pub(super) fn may_take_away(editor: &Editor, kind: ResourceKind) -> Result<(), Refusal> {
+pub(super) fn may_take_away(editor: &Editor, kind: ResourceKind) -> Result<(), AppError> {
     if editor.is_operator || !is_given(kind) { Ok(()) } else { Err(lent()) }
 }
 
-fn lent() -> Refusal {
-    Refusal::new(OPERATORS_SETTING)
+fn lent() -> AppError {
+    AppError::new(OPERATORS_SETTING)
         .with_detail("numbers are given and taken back by the platform's operator")
 }
 
 /// Anybody may close a class of numbers, and open again those that are open to everybody. Others cost
 /// what a thief of a key would spend.
-fn may_open(change: &FieldChange, stored: Option<&ResourceView>) -> Result<(), Refusal> {
+fn may_open(change: &FieldChange, stored: Option<&ResourceView>) -> Result<(), AppError> {
     let classes = |value: Option<&Value>| -> Vec<String> {
         let items = value.and_then(Value::as_array).into_iter().flatten();
         items.filter_map(|item| item.as_str().map(str::to_owned)).collect()
@@ -90,7 +90,7 @@ fn may_open(change: &FieldChange, stored: Option<&ResourceView>) -> Result<(), R
         !before.contains(class) && !usual.iter().any(|usual| usual.name() == class.as_str())
     });
     match opened {
-        Some(class) => Err(Refusal::field(
+        Some(class) => Err(AppError::field(
             OPERATORS_SETTING,
             "destinations",
             format!("calls to {class} are opened by the platform's operator"),

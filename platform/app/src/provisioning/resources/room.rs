@@ -3,7 +3,7 @@
 use super::Editor;
 use crate::config::documents::ResourceKind;
 use crate::config::quota::{full, has_room};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_domain::AccountId;
 use yunling_store::{credentials, resources};
 
@@ -21,7 +21,7 @@ pub(super) async fn may_make(
     editor: &Editor,
     kind: ResourceKind,
     key: &str,
-) -> Result<(), Refusal> {
+) -> Result<(), AppError> {
     if editor.is_operator {
         return Ok(());
     }

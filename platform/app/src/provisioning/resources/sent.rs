@@ -1,7 +1,7 @@
 //! A document that was sent, on its way to the same checks as a file's.
 
 use super::{Area, Editor, ResourceView, family};
-use crate::Refusal;
+use crate::AppError;
 use crate::config::documents::{DocumentFile, Resource, ResourceKind, read_sent};
 use crate::config::stored::CONSOLE;
 use crate::config::yaml::{FileError, FileErrors};
@@ -29,7 +29,7 @@ impl Sent {
         kind: ResourceKind,
         key: &str,
         stored: Option<&ResourceView>,
-    ) -> Result<DocumentFile, Refusal> {
+    ) -> Result<DocumentFile, AppError> {
         let account = editor.reader.account_of(kind, key);
         let file = match self {
             Self::Json(mut document) => {
@@ -58,10 +58,10 @@ impl Sent {
                 "expected a document of the account {account:?}, found one of {:?}",
                 resource.account
             );
-            return Err(Refusal::new(BAD_PARAMETER).with_detail(detail));
+            return Err(AppError::new(BAD_PARAMETER).with_detail(detail));
         }
         if (resource.kind, resource.key.as_str()) != (kind, key) {
-            return Err(Refusal::new(BAD_PARAMETER).with_detail(format!(
+            return Err(AppError::new(BAD_PARAMETER).with_detail(format!(
                 "expected the {kind} {key:?} that the path names, found the {} {:?}",
                 resource.kind, resource.key
             )));
@@ -70,11 +70,11 @@ impl Sent {
     }
 }
 
-fn only(file: DocumentFile, kind: ResourceKind) -> Result<Resource, Refusal> {
+fn only(file: DocumentFile, kind: ResourceKind) -> Result<Resource, AppError> {
     let count = file.resources.len();
     match (file.resources.into_iter().next(), count) {
         (Some(resource), 1) => Ok(resource),
-        _ => Err(Refusal::new(BAD_PARAMETER).with_detail(format!(
+        _ => Err(AppError::new(BAD_PARAMETER).with_detail(format!(
             "expected a document with one {kind} and nothing else, found {count} resources"
         ))),
     }
@@ -109,7 +109,7 @@ fn wrap(
 
 /// Everything that is wrong, one a line. `inside` is where the document stands in a text that its
 /// sender did not write: he is told the fields alone, and no places.
-fn refusal(errors: &FileErrors, inside: Option<&str>) -> Refusal {
+fn refusal(errors: &FileErrors, inside: Option<&str>) -> AppError {
     let field = |error: &FileError| {
         let field = inside.map_or(&*error.path, |at| error.path.strip_prefix(at).unwrap_or(""));
         field.trim_start_matches('.').to_owned()
@@ -121,7 +121,7 @@ fn refusal(errors: &FileErrors, inside: Option<&str>) -> Refusal {
     };
     let detail = errors.iter().map(line).collect::<Vec<_>>().join("\n");
     match errors.iter().map(field).find(|field| !field.is_empty()) {
-        Some(field) => Refusal::field(BAD_PARAMETER, field, detail),
-        None => Refusal::new(BAD_PARAMETER).with_detail(detail),
+        Some(field) => AppError::field(BAD_PARAMETER, field, detail),
+        None => AppError::new(BAD_PARAMETER).with_detail(detail),
     }
 }

@@ -1,4 +1,4 @@
-use crate::Refusal;
+use crate::AppError;
 use crate::config::documents::Fields;
 use crate::config::documents::{ResourceKind, SecretName};
 use crate::config::stored::StoredDoc;
@@ -30,7 +30,7 @@ pub struct ResourceView {
 }
 
 impl ResourceView {
-    pub(super) fn of(row: Resource) -> Result<Self, Refusal> {
+    pub(super) fn of(row: Resource) -> Result<Self, AppError> {
         let (version, updated_at) = (row.version, row.updated_at);
         let doc = stored(row)?;
         Ok(Self {
@@ -47,10 +47,10 @@ impl ResourceView {
 }
 
 /// A row's document; one that this release cannot read is told in the log.
-pub(crate) fn stored(row: Resource) -> Result<StoredDoc, Refusal> {
+pub(crate) fn stored(row: Resource) -> Result<StoredDoc, AppError> {
     let columns = (row.kind.as_str(), row.account_sid, row.key);
     StoredDoc::from_columns(columns, row.doc, row.applied, &row.owner).map_err(|error| {
         tracing::error!(%error, "a stored resource cannot be shown or changed");
-        Refusal::new(INTERNAL)
+        AppError::new(INTERNAL)
     })
 }

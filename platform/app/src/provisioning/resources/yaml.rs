@@ -1,7 +1,7 @@
 //! A resource as the file that `apply` takes.
 
 use super::ResourceView;
-use crate::Refusal;
+use crate::AppError;
 use crate::config::documents::{ResourceKind, in_order};
 use crate::config::stored::CONSOLE;
 use serde_yaml::{Mapping, Value};
@@ -13,10 +13,10 @@ impl ResourceView {
     ///
     /// # Errors
     /// `INTERNAL`: this release cannot read the document; the log says why.
-    pub fn to_yaml(&self) -> Result<String, Refusal> {
+    pub fn to_yaml(&self) -> Result<String, AppError> {
         let failed = |error: String| {
             tracing::error!(kind = %self.kind, key = %self.key, error, "a stored resource cannot be shown");
-            Refusal::new(INTERNAL)
+            AppError::new(INTERNAL)
         };
         let mut document = in_order(self.kind, &self.document).map_err(failed)?;
         for (name, mark) in &self.secrets {

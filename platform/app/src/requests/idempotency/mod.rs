@@ -6,7 +6,7 @@ mod once;
 pub use once::Once;
 pub(crate) use once::Repeatable;
 
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use yunling_domain::AccountId;
@@ -34,10 +34,10 @@ impl Idempotency {
     ///
     /// # Errors
     /// `BAD_IDEMPOTENCY_KEY`: the key is empty or has more than 255 characters.
-    pub fn new(key: &str, body: &[u8]) -> Result<Self, Refusal> {
+    pub fn new(key: &str, body: &[u8]) -> Result<Self, AppError> {
         if !(1..=MAX_CHARS).contains(&key.chars().count()) {
             let detail = format!("expected 1 to {MAX_CHARS} characters");
-            return Err(Refusal::field(BAD_IDEMPOTENCY_KEY, "Idempotency-Key", detail));
+            return Err(AppError::field(BAD_IDEMPOTENCY_KEY, "Idempotency-Key", detail));
         }
         Ok(Self { key: key.to_owned(), body_sha: sha256(body) })
     }
@@ -74,32 +74,32 @@ pub(crate) async fn earlier_answer<T: DeserializeOwned>(
     account: &AccountId,
     route: &str,
     idempotency: &Idempotency,
-) -> Result<Option<T>, Refusal> {
+) -> Result<Option<T>, AppError> {
     let key = idempotency.stored_key(account, route);
     replayed(lookup(app.store().reader(), &key, &idempotency.body_sha).await?)
 }
 
 /// The answer that a key stands for which another request has taken in the meantime.
-pub(crate) fn answer_of_another<T: DeserializeOwned>(known: Known) -> Result<T, Refusal> {
+pub(crate) fn answer_of_another<T: DeserializeOwned>(known: Known) -> Result<T, AppError> {
     let earlier = replayed(known)?;
     Ok(earlier.expect("a key that was not taken is known: a new one is taken"))
 }
 
 /// What is known of a key, as an answer.
-fn replayed<T: DeserializeOwned>(known: Known) -> Result<Option<T>, Refusal> {
+fn replayed<T: DeserializeOwned>(known: Known) -> Result<Option<T>, AppError> {
     match known {
         Known::New => Ok(None),
         Known::OtherBody => {
-            Err(Refusal::field(IDEMPOTENCY_CONFLICT, "Idempotency-Key", IDEMPOTENCY_CONFLICT.en))
+            Err(AppError::field(IDEMPOTENCY_CONFLICT, "Idempotency-Key", IDEMPOTENCY_CONFLICT.en))
         }
         Known::UnderWay => {
-            Err(Refusal::new(IDEMPOTENCY_IN_PROGRESS).retry_after(UNDER_WAY_RETRY_S))
+            Err(AppError::new(IDEMPOTENCY_IN_PROGRESS).retry_after(UNDER_WAY_RETRY_S))
         }
         Known::Answered { response, .. } => match serde_json::from_str(&response) {
             Ok(answer) => Ok(Some(answer)),
             Err(error) => {
                 tracing::error!(%error, "a stored answer cannot be read");
-                Err(Refusal::new(INTERNAL))
+                Err(AppError::new(INTERNAL))
             }
         },
     }

@@ -4,7 +4,7 @@
 use super::{Idempotency, answer_of_another, earlier_answer, sha256};
 use crate::auth::{Granted, ScopeKind};
 use crate::secrets::{Plain, Sealed};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::pin::Pin;
@@ -61,7 +61,7 @@ impl Repeatable {
     ///
     /// # Errors
     /// `IDEMPOTENCY_CONFLICT`: the key stands for another request.
-    pub(crate) async fn earlier<T: DeserializeOwned>(&self) -> Result<Option<Once<T>>, Refusal> {
+    pub(crate) async fn earlier<T: DeserializeOwned>(&self) -> Result<Option<Once<T>>, AppError> {
         let Some(idempotency) = &self.idempotency else { return Ok(None) };
         let sealed: Option<Sealed> =
             earlier_answer(&self.app, &self.account, self.route, idempotency).await?;
@@ -73,7 +73,7 @@ impl Repeatable {
     ///
     /// # Errors
     /// Those of the work, and of a key that stands for another request.
-    pub(crate) async fn write<T, F>(self, outcome: T, work: F) -> Result<Once<T>, Refusal>
+    pub(crate) async fn write<T, F>(self, outcome: T, work: F) -> Result<Once<T>, AppError>
     where
         T: Serialize + DeserializeOwned,
         F: for<'t> FnOnce(&'t DatabaseTransaction) -> Work<'t> + Send + 'static,
@@ -112,7 +112,7 @@ impl Repeatable {
     ///
     /// # Errors
     /// As of [`write`](Self::write).
-    pub(crate) async fn remember<T>(self, outcome: T) -> Result<Once<T>, Refusal>
+    pub(crate) async fn remember<T>(self, outcome: T) -> Result<Once<T>, AppError>
     where
         T: Serialize + DeserializeOwned,
     {
@@ -128,15 +128,15 @@ impl Repeatable {
         self.app.keyring().seal(&self.place(), &Plain::new(text), self.app.random())
     }
 
-    fn unsealed<T: DeserializeOwned>(&self, sealed: &Sealed) -> Result<Once<T>, Refusal> {
+    fn unsealed<T: DeserializeOwned>(&self, sealed: &Sealed) -> Result<Once<T>, AppError> {
         let text = self.app.keyring().unseal(&self.place(), sealed).map_err(|error| {
             tracing::error!(%error, "a stored answer cannot be opened");
-            Refusal::new(INTERNAL)
+            AppError::new(INTERNAL)
         })?;
         let outcome = serde_json::from_str(text.expose()).map_err(|_| {
             // The error's own words may quote a secret.
             tracing::error!(route = self.route, "a stored answer cannot be read");
-            Refusal::new(INTERNAL)
+            AppError::new(INTERNAL)
         })?;
         Ok(Once { outcome, replayed: true })
     }

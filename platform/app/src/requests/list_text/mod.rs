@@ -3,7 +3,7 @@
 
 mod workbook;
 
-use crate::Refusal;
+use crate::AppError;
 use encoding_rs::{Encoding, GB18030, UTF_8};
 use std::borrow::Cow;
 use yunling_domain::error_code::BAD_PARAMETER;
@@ -13,8 +13,8 @@ use yunling_domain::error_code::BAD_PARAMETER;
 ///
 /// # Errors
 /// `BAD_PARAMETER` for bytes that are a text in none of the encodings.
-pub(crate) fn read(file: &[u8]) -> Result<Cow<'_, str>, Refusal> {
-    let invalid = |problem: &str| Refusal::field(BAD_PARAMETER, "body", problem);
+pub(crate) fn read(file: &[u8]) -> Result<Cow<'_, str>, AppError> {
+    let invalid = |problem: &str| AppError::field(BAD_PARAMETER, "body", problem);
     if file.starts_with(b"PK\x03\x04") {
         return workbook::to_csv(file).map(Cow::Owned).map_err(|problem| invalid(&problem));
     }

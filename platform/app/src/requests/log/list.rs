@@ -1,5 +1,5 @@
 use crate::auth::{Granted, ReadAudit};
-use crate::{App, Refusal};
+use crate::{App, AppError};
 use yunling_store::api_requests::{self, ApiRequest, ApiRequestFilter, SCANNED_ROWS};
 use yunling_store::{Page, PageRequest};
 
@@ -13,7 +13,7 @@ pub async fn run(
     caller: &Granted<ReadAudit>,
     filter: &ApiRequestFilter,
     page: &PageRequest,
-) -> Result<Page<ApiRequest>, Refusal> {
+) -> Result<Page<ApiRequest>, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
     Ok(api_requests::list(reader, account, filter, page, SCANNED_ROWS).await?)
 }

@@ -1,7 +1,7 @@
 //! A campaign as it is asked for and as it is shown.
 
 use poem_openapi::{Enum, Object};
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_app::campaigns::get::CampaignView;
 use yunling_app::campaigns::{Definition, ItemText, RetryText, WindowText};
 use yunling_domain::campaign::{Caps, RestRule, RetryOn, Rules, Window};
@@ -207,12 +207,12 @@ pub(super) struct CallerIdRest {
 }
 
 impl NewCampaign {
-    pub(super) fn definition(self) -> Result<Definition, Refusal> {
-        let instant = |field: &str, text: Option<&str>| -> Result<Option<Micros>, Refusal> {
+    pub(super) fn definition(self) -> Result<Definition, AppError> {
+        let instant = |field: &str, text: Option<&str>| -> Result<Option<Micros>, AppError> {
             // Both fields are read as a query's are; a refusal names the field here.
             range(text, None)
                 .map(|range| range.from)
-                .map_err(|refusal| Refusal::field(refusal.code, field, refusal.detail.clone()))
+                .map_err(|refusal| AppError::field(refusal.code, field, refusal.detail.clone()))
         };
         let caps = self
             .caps

@@ -12,7 +12,7 @@ use poem_openapi::{ApiResponse, OpenApi};
 use yunling_app::auth::{ReadCalls, SendNotices};
 use yunling_app::campaigns::change::{self, Change};
 use yunling_app::campaigns::{create, get, list, plan, redefine, report, upload_list};
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_domain::error_code::BAD_PARAMETER;
 use yunling_store::MAX_PAGE;
@@ -224,7 +224,7 @@ impl CampaignsApi {
         let limit = limit.0.unwrap_or(USUAL_PAGE);
         if !(1..=MAX_PAGE).contains(&limit) {
             let expected = format!("expected 1 to {MAX_PAGE}");
-            return Err(Refusal::field(BAD_PARAMETER, "limit", expected).into());
+            return Err(AppError::field(BAD_PARAMETER, "limit", expected).into());
         }
         let id = RequestId::new(campaign_id.0);
         let rows = report::numbers(&app, &caller.0, &id, after.0, limit).await?;

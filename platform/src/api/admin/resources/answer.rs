@@ -3,7 +3,7 @@
 use poem::Response;
 use poem::http::{StatusCode, header};
 use serde_json::{Map, Value, json};
-use yunling_app::Refusal;
+use yunling_app::AppError;
 use yunling_app::provisioning::apply::Plan;
 use yunling_app::provisioning::resources::{Put, ResourceView};
 
@@ -68,7 +68,7 @@ pub(super) fn json_answer(status: StatusCode, body: &Value, version: Option<i64>
 ///
 /// # Errors
 /// `INTERNAL`: this release cannot read it.
-pub(super) fn yaml_answer(view: &ResourceView) -> Result<Response, Refusal> {
+pub(super) fn yaml_answer(view: &ResourceView) -> Result<Response, AppError> {
     let text = view.to_yaml()?;
     Ok(answer(StatusCode::OK, "application/yaml; charset=utf-8", text, Some(view.version)))
 }

@@ -12,7 +12,7 @@ use yunling_app::auth::{
 use yunling_app::provisioning::resources;
 use yunling_app::provisioning::resources::{Editor, Reader, Sent};
 use yunling_app::requests::condition::Condition;
-use yunling_app::{App, Refusal};
+use yunling_app::{App, AppError};
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL, MALFORMED_JSON};
 
 use super::answer::{json_answer, planned, resource, written, yaml_answer};
@@ -38,7 +38,7 @@ macro_rules! take {
 }
 
 fn app(request: &Request) -> Result<&App, Problem> {
-    request.data::<App>().ok_or_else(|| Problem(Refusal::new(INTERNAL)))
+    request.data::<App>().ok_or_else(|| Problem(AppError::new(INTERNAL)))
 }
 
 async fn reader(whose: Whose, request: &Request, body: &mut RequestBody) -> Result<Reader> {
@@ -186,11 +186,11 @@ async fn sent(request: &Request, body: &mut RequestBody) -> Result<Sent> {
         return Ok(Sent::Json(fields(&bytes)?));
     }
     let text = String::from_utf8(bytes)
-        .map_err(|_| Problem(Refusal::new(BAD_PARAMETER).with_detail("expected UTF-8")))?;
+        .map_err(|_| Problem(AppError::new(BAD_PARAMETER).with_detail("expected UTF-8")))?;
     Ok(Sent::Yaml(text))
 }
 
 fn fields(bytes: &[u8]) -> Result<Map<String, Value>, Problem> {
     serde_json::from_slice(bytes)
-        .map_err(|error| Problem(Refusal::new(MALFORMED_JSON).with_detail(error.to_string())))
+        .map_err(|error| Problem(AppError::new(MALFORMED_JSON).with_detail(error.to_string())))
 }

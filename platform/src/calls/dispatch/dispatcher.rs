@@ -1,0 +1,490 @@
+//! The one that dials: claims rows that are due, asks the gate, takes permits, starts
+//! conversations. Everything that is to be called comes to it as a row.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use tokio::sync::Notify;
+use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
+use yunling_app::Directory;
+use yunling_domain::batch::CANCELLED_RULE;
+use yunling_domain::campaign;
+use yunling_domain::event::EventBody;
+use yunling_domain::numbers::Prefix;
+use yunling_domain::{AccountId, ApplicationId, Fault, Micros, Number};
+use yunling_store::attempts::platform_side::{
+    Claim, Claimed, Outlook, claim_due, look, release, renew_leases,
+};
+use yunling_store::attempts::{Attempt, AttemptLane};
+use yunling_store::batches::platform_side::park;
+use yunling_store::{BULK_ROWS, Lane, StoreError, resources};
+
+use super::admission::Full;
+use super::feeder::Halt;
+use super::gate::{Passed, Verdict, Wanted};
+use super::waiting::{Waiter, Waiting};
+use crate::calls::LEASE_MS;
+use crate::calls::context::CallContext;
+use crate::calls::runtime;
+use crate::calls::runtime::Undialled;
+use crate::calls::runtime::event_log::EventLog;
+use crate::calls::runtime::supervision;
+
+/// Rows claimed at a time.
+const CLAIM: usize = 64;
+/// How often leases are renewed.
+const RENEW_EVERY: Duration = Duration::from_secs(15);
+/// The longest sleep: pokes may be lost, rows are the truth.
+const SWEEP_MS: i64 = 1_000;
+/// While so many ends of calls wait to be written, no rows are claimed that may be over at once: a cancelled
+/// batch would leave ten thousands of them in memory, and callbacks wait behind them.
+const ENDS_WAITING: usize = 256;
+/// When to look again then: no row tells when they are written.
+const ENDS_LOOK: Duration = Duration::from_millis(50);
+/// How long to leave the database alone after it failed.
+const AFTER_FAILURE: Duration = Duration::from_millis(500);
+
+/// Why a row is given up that no line came free for.
+const WAITED_TOO_LONG: (&str, Fault) = ("queue_max_wait", Fault::Platform);
+
+/// When a row comes again whose batch was resumed before this node has heard of it.
+const PARK_LOOK_MS: i64 = 250;
+/// When a batch's row comes again whose account is suspended, or that came outside of the hours.
+const SUSPENDED_LOOK_MS: i64 = 15_000;
+/// Why a row of a cancelled batch is given up.
+const CANCELLED: (&str, Fault) = (CANCELLED_RULE, Fault::Client);
+
+/// Why a row is given up whose deadline has passed.
+fn expiry(attempt: &Attempt) -> (&'static str, Fault) {
+    match attempt.queued.rule.as_deref() {
+        Some(CANCELLED_RULE) => CANCELLED,
+        Some(campaign::PAUSED_RULE) => (campaign::PAUSED_RULE, Fault::Client),
+        Some(campaign::CANCELLED_RULE) => (campaign::CANCELLED_RULE, Fault::Client),
+        Some(rule) => match campaign::Rule::by_name(rule) {
+            Some(rule) => (rule.name(), Fault::Client),
+            None => WAITED_TOO_LONG,
+        },
+        None => WAITED_TOO_LONG,
+    }
+}
+
+/// The dispatcher of one node.
+pub(crate) struct Dispatcher {
+    context: Arc<CallContext>,
+    poked: Arc<Notify>,
+    /// Cancelled when the node drains: nothing is claimed any more.
+    draining: CancellationToken,
+    running: TaskTracker,
+    waiting: Waiting,
+    /// Rows of paused batches, on their way back into the queue.
+    parked: Vec<i64>,
+    /// The same of suspended accounts and outside of the hours, and what was held for longer than its
+    /// lease.
+    withheld: Vec<i64>,
+    /// When the leases of claimed rows were renewed.
+    renewed_at: Micros,
+    /// The configuration version at the last claim. No claimed row was accepted under a later one,
+    /// and none is dialled under an earlier one.
+    config_version: i64,
+}
+
+/// What decides which limits a row meets.
+#[derive(PartialEq, Eq, Hash)]
+struct Origin {
+    /// Batches may take less of a limit than others.
+    lane: AttemptLane,
+    account: AccountId,
+    application: ApplicationId,
+    from_number: Option<String>,
+    /// Trunks come from the route where there is one.
+    route: Option<Prefix>,
+}
+
+impl Origin {
+    fn of(attempt: &Attempt, directory: &Directory) -> Self {
+        let queued = &attempt.queued;
+        let routes = directory.routes();
+        let to = (!routes.is_empty()).then(|| Number::parse_dialable(&queued.to_number).ok());
+        Self {
+            route: to.flatten().and_then(|to| routes.find(&to).map(|(prefix, _)| prefix.clone())),
+            lane: queued.lane,
+            account: queued.account.clone(),
+            application: queued.application.clone(),
+            from_number: queued.from_number.clone(),
+        }
+    }
+}
+
+impl Dispatcher {
+    /// A dispatcher that has claimed nothing yet.
+    pub(crate) fn new(
+        context: Arc<CallContext>,
+        poked: Arc<Notify>,
+        draining: CancellationToken,
+        running: TaskTracker,
+    ) -> Self {
+        let (waiting, parked, withheld) = (Waiting::default(), Vec::new(), Vec::new());
+        let renewed_at = context.app.clock().now();
+        Self {
+            context,
+            poked,
+            draining,
+            running,
+            waiting,
+            parked,
+            withheld,
+            renewed_at,
+            config_version: 0,
+        }
+    }
+
+    /// Dispatches until the node drains; gives back what it held and did not dial.
+    pub(crate) async fn run(mut self) {
+        let mut renew = tokio::time::interval(RENEW_EVERY);
+        renew.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        while !self.draining.is_cancelled() {
+            let sleep = match self.round().await {
+                Ok(sleep) => sleep,
+                Err(error) => {
+                    tracing::warn!(%error, "the dispatcher could not claim rows");
+                    AFTER_FAILURE
+                }
+            };
+            tokio::select! {
+                () = self.draining.cancelled() => {}
+                () = self.poked.notified() => {}
+                // With nobody waiting here too: an account that had enough here has more in the database.
+                () = self.context.admission.released.notified() => {}
+                () = tokio::time::sleep(sleep) => {}
+                _ = renew.tick() => self.renew_leases().await,
+            }
+        }
+        self.give_back().await;
+    }
+
+    /// Starts whatever may start now; says how long there is nothing to do.
+    async fn round(&mut self) -> Result<Duration, StoreError> {
+        let now = self.context.app.clock().now();
+        self.context.monitor.tick(now);
+        self.context.conversations.expire();
+        self.let_go_of_lapsed(now);
+        self.context.app.catch_up(self.config_version).await?;
+        let mut outlook = Outlook::default();
+        let mut more = true;
+        while more && !self.draining.is_cancelled() {
+            self.start_waiting();
+            // At the end of the hours these are all batches' rows: more than one statement takes.
+            if self.parked.len().max(self.withheld.len()) >= BULK_ROWS {
+                self.park().await?;
+            }
+            outlook = self.look().await?;
+            let room = self.waiting.room().map(|room| room.min(CLAIM));
+            let claimed = self.claim(room, &outlook).await?;
+            let caught_up = self.context.app.catch_up(self.config_version).await;
+            more = claimed.expired.len() == CLAIM
+                || room.iter().any(|room| *room > 0 && claimed.due.len() >= *room);
+            for attempt in claimed.expired {
+                let log = self.log_of(&attempt);
+                if attempt.cancelled_at.is_some() {
+                    self.end_cancelled(attempt, log);
+                    continue;
+                }
+                let (rule, fault) = expiry(&attempt);
+                self.drop_row(attempt, log, rule, fault);
+            }
+            for attempt in claimed.due {
+                let log = self.log_of(&attempt);
+                self.waiting.put(Waiter { attempt, log, until: None, waited_for: None });
+            }
+            // Only now, so that the claimed rows are kept for the next round.
+            caught_up?;
+        }
+        self.start_waiting();
+        if self.park().await? {
+            // What became due meanwhile is seen as due now, and nobody has claimed it.
+            let before = outlook.next_due_at;
+            outlook = self.look().await?;
+            outlook.next_due_at = outlook.next_due_at.into_iter().chain(before).min();
+        }
+        self.waiting.settle();
+        metrics::gauge!("yunling_calls_waiting_for_a_line").set(self.waiting.len() as f64);
+        Ok(self.idle_for(&outlook))
+    }
+
+    async fn look(&self) -> Result<Outlook, StoreError> {
+        look(self.context.app.store().reader(), self.context.app.clock().now()).await
+    }
+
+    /// Claims what was seen, where it may.
+    async fn claim(
+        &mut self,
+        room: [usize; AttemptLane::ALL.len()],
+        outlook: &Outlook,
+    ) -> Result<Claimed, StoreError> {
+        let now = self.context.app.clock().now();
+        let mut claim = Claim {
+            node: self.context.node,
+            now,
+            lease_until: now.plus_ms(LEASE_MS),
+            limits: room.map(|room| u32::try_from(room).unwrap_or(u32::MAX)),
+            expired_limit: u32::try_from(CLAIM).unwrap_or(u32::MAX),
+            skip: self.waiting.saturated(),
+        };
+        if self.is_record_behind() {
+            claim.expired_limit = 0;
+            let lanes = AttemptLane::ALL.into_iter().zip(&mut claim.limits);
+            lanes.filter(|(lane, _)| *lane == AttemptLane::Batch).for_each(|(_, limit)| *limit = 0);
+        }
+        if !claim.is_worth_it(outlook) {
+            return Ok(Claimed::default());
+        }
+        let writer = self.context.app.store().writer();
+        let (claimed, version) = writer
+            .write(Lane::Live, move |tx| {
+                Box::pin(async move {
+                    Ok((claim_due(tx, &claim).await?, resources::config_version(tx).await?))
+                })
+            })
+            .await?;
+        self.config_version = version;
+        Ok(claimed)
+    }
+
+    fn is_record_behind(&self) -> bool {
+        self.context.app.store().writer().waiting(Lane::Record) >= ENDS_WAITING
+    }
+
+    /// How long nothing can become due, at most [`SWEEP_MS`].
+    fn idle_for(&self, outlook: &Outlook) -> Duration {
+        let now = self.context.app.clock().now();
+        let next = [outlook.next_due_at, self.waiting.next_at()].into_iter().flatten().min();
+        let at = next.map_or(now.plus_ms(SWEEP_MS), |next| next.min(now.plus_ms(SWEEP_MS)));
+        // A millisecond more: a timer that fires just before its row is due would spin.
+        let ms = at.ms_since(now).clamp(0, SWEEP_MS) + 1;
+        let idle = Duration::from_millis(ms.unsigned_abs());
+        if self.is_record_behind() { idle.min(ENDS_LOOK) } else { idle }
+    }
+
+    /// Tries every row that waits, the most urgent first.
+    fn start_waiting(&mut self) {
+        let directory = self.context.app.directory();
+        let now = self.context.app.clock().now();
+        // Rows of the same origin meet the same limits: asking once a round is enough.
+        let mut full: HashMap<Origin, Full> = HashMap::new();
+        for mut row in self.waiting.take() {
+            if row.attempt.cancelled_at.is_some() {
+                self.end_cancelled(row.attempt, row.log);
+                continue;
+            }
+            if row.attempt.queued.deadline_at <= now {
+                let (rule, fault) = row.waited_for.map_or(WAITED_TOO_LONG, |full| full.expiry());
+                self.drop_row(row.attempt, row.log, rule, fault);
+                continue;
+            }
+            if row.attempt.queued.lane == AttemptLane::Talk {
+                self.start_talk(row, &directory, now);
+                continue;
+            }
+            if row.until.is_some_and(|until| until > now) {
+                self.waiting.put(row);
+                continue;
+            }
+            match self.context.halted.of(&row.attempt.queued.request_id) {
+                None => {}
+                Some(Halt::Paused) => {
+                    self.parked.push(row.attempt.id);
+                    continue;
+                }
+                Some(Halt::Closed) => {
+                    self.withheld.push(row.attempt.id);
+                    continue;
+                }
+                Some(Halt::Cancelled) => {
+                    let (rule, fault) = CANCELLED;
+                    self.drop_row(row.attempt, row.log, rule, fault);
+                    continue;
+                }
+                Some(Halt::Withdrawn(rule)) => {
+                    self.drop_row(row.attempt, row.log, rule, Fault::Client);
+                    continue;
+                }
+            }
+            let queued = &row.attempt.queued;
+            let account = directory.account(&queued.account);
+            // Nobody waits for it: a batch goes on when its account does.
+            if queued.lane == AttemptLane::Batch && account.is_some_and(|account| account.suspended)
+            {
+                self.withheld.push(row.attempt.id);
+                continue;
+            }
+            let origin = Origin::of(&row.attempt, &directory);
+            let verdict = match full.get(&origin) {
+                Some(known) => Verdict::Wait(known.clone()),
+                None => self.context.gate.ask(&directory, Wanted::by_row(&row.attempt.queued), now),
+            };
+            match verdict {
+                Verdict::Pass(passed) => {
+                    self.waiting.served(&row.attempt.queued.account);
+                    self.start(row, *passed, now);
+                }
+                Verdict::Wait(limit) => {
+                    if row.waited_for.as_ref().is_none_or(|before| before.limit() != limit.limit())
+                    {
+                        tracing::debug!(conversation = %row.attempt.queued.conversation_id, limit = limit.limit(), "waits for a line");
+                        row.log.emit(now, EventBody::Queued { limit: limit.limit().to_owned() });
+                    }
+                    row.until = limit.until;
+                    row.waited_for = Some(limit.clone());
+                    full.insert(origin, limit);
+                    self.waiting.put(row);
+                }
+                Verdict::Defer { rule, until } => {
+                    tracing::debug!(conversation = %row.attempt.queued.conversation_id, rule = rule.name(), "deferred by the gate");
+                    row.until = Some(until);
+                    self.waiting.put(row);
+                }
+                Verdict::Refuse { code, rule } => {
+                    tracing::info!(conversation = %row.attempt.queued.conversation_id, code = code.name, rule, "refused by the gate when it was due");
+                    self.drop_row(row.attempt, row.log, rule, code.fault);
+                }
+            }
+        }
+    }
+
+    /// Puts rows of paused batches back, due when the batch goes on, and those of suspended accounts
+    /// and outside of the hours. Where that fails they are tried again with the next round. Gives
+    /// whether there were any.
+    async fn park(&mut self) -> Result<bool, StoreError> {
+        if self.parked.is_empty() && self.withheld.is_empty() {
+            return Ok(false);
+        }
+        let (parked, withheld) = (self.parked.clone(), self.withheld.clone());
+        let (node, now) = (self.context.node, self.context.app.clock().now());
+        let writer = self.context.app.store().writer();
+        writer
+            .write(Lane::Live, move |tx| {
+                Box::pin(async move {
+                    park(tx, node, &parked, now.plus_ms(PARK_LOOK_MS)).await?;
+                    release(tx, node, &withheld, now.plus_ms(SUSPENDED_LOOK_MS)).await?;
+                    Ok::<_, StoreError>(())
+                })
+            })
+            .await?;
+        self.parked.clear();
+        self.withheld.clear();
+        Ok(true)
+    }
+
+    /// The beginning of a row's story.
+    fn log_of(&self, attempt: &Attempt) -> EventLog {
+        EventLog::of(&attempt.queued, self.context.app.clone())
+    }
+
+    fn start(&self, row: Waiter, passed: Passed, now: Micros) {
+        let Waiter { attempt, log, .. } = row;
+        log.emit(
+            now,
+            EventBody::GateDecided {
+                rule: passed.rule.name().to_owned(),
+                allowed: true,
+                from: Some(passed.from.clone()),
+                trunks: passed.trunks.iter().map(|trunk| trunk.name.to_string()).collect(),
+                route: passed.route.as_ref().map(ToString::to_string),
+            },
+        );
+        self.running.spawn(supervision::supervise(Arc::clone(&self.context), attempt, passed, log));
+    }
+
+    /// Starts a click's conversation with the line that was reserved for it. It waits for none: at a
+    /// limit it is ended at once (RESOLUTIONS, at its limit).
+    fn start_talk(&self, row: Waiter, directory: &Directory, now: Micros) {
+        let Waiter { attempt, log, .. } = row;
+        if attempt.cancelled_at.is_some() {
+            return self.end_cancelled(attempt, log);
+        }
+        let mut begun = self.context.conversations.begin(&attempt.queued, &log);
+        let held = begun.permit.take();
+        let wanted = Wanted { held, ..Wanted::by_row(&attempt.queued) };
+        let (rule, fault) = match self.context.gate.ask(directory, wanted, now) {
+            Verdict::Pass(passed) => {
+                let context = Arc::clone(&self.context);
+                let run = runtime::supervise(context, attempt, *passed, log, begun);
+                self.running.spawn(run);
+                return;
+            }
+            Verdict::Wait(full) => (full.limit().to_owned(), full.expiry().1),
+            Verdict::Refuse { code, rule } => (rule.to_owned(), code.fault),
+            Verdict::Defer { rule, .. } => (rule.name().to_owned(), Fault::Client),
+        };
+        tracing::info!(conversation = %attempt.queued.conversation_id, rule, "a click was refused when it was due");
+        let context = Arc::clone(&self.context);
+        let why = Undialled::Refused(rule, fault);
+        self.running.spawn(runtime::never_dialled(context, attempt, log, why));
+    }
+
+    /// Ends a click that was cancelled before anybody was dialled.
+    fn end_cancelled(&self, attempt: Attempt, log: EventLog) {
+        let context = Arc::clone(&self.context);
+        self.running.spawn(runtime::never_dialled(context, attempt, log, Undialled::Cancelled));
+    }
+
+    /// Ends a row that no call is made for.
+    fn drop_row(&self, attempt: Attempt, log: EventLog, rule: &'static str, fault: Fault) {
+        let context = Arc::clone(&self.context);
+        if attempt.queued.lane == AttemptLane::Talk {
+            let why = Undialled::Refused(rule.to_owned(), fault);
+            self.running.spawn(runtime::never_dialled(context, attempt, log, why));
+            return;
+        }
+        self.running.spawn(supervision::never_dialled(context, attempt, log, rule, fault));
+    }
+
+    /// Waits for nothing any more whose lease may have run out, because the node or the database was away:
+    /// another node may dial it by now. What is still this one's comes again.
+    fn let_go_of_lapsed(&mut self, now: Micros) {
+        if now > self.renewed_at.plus_ms(LEASE_MS) {
+            self.withheld.extend(self.waiting.take().into_iter().map(|row| row.attempt.id));
+            self.renewed_at = now;
+        }
+    }
+
+    async fn renew_leases(&mut self) {
+        let node = self.context.node;
+        let now = self.context.app.clock().now();
+        self.let_go_of_lapsed(now);
+        let until = now.plus_ms(LEASE_MS);
+        let writer = self.context.app.store().writer();
+        let renewed = writer
+            .write(Lane::Live, move |tx| {
+                Box::pin(async move { renew_leases(tx, node, until).await })
+            })
+            .await;
+        match renewed {
+            Ok(_) => self.renewed_at = now,
+            Err(error) => {
+                tracing::warn!(%error, "the leases of running calls were not renewed");
+            }
+        }
+    }
+
+    /// Puts what was claimed and not dialled back into the queue. Where that fails, the next start
+    /// finds the rows as this node's orphans.
+    async fn give_back(&mut self) {
+        let mut ids: Vec<i64> = self.waiting.take().iter().map(|row| row.attempt.id).collect();
+        ids.append(&mut self.parked);
+        ids.append(&mut self.withheld);
+        let node = self.context.node;
+        let now = self.context.app.clock().now();
+        let writer = self.context.app.store().writer();
+        let released = writer
+            .write(Lane::Live, move |tx| {
+                Box::pin(async move { release(tx, node, &ids, now).await })
+            })
+            .await;
+        if let Err(error) = released {
+            tracing::warn!(%error, "claimed rows were not given back");
+        }
+    }
+}

@@ -1,0 +1,8 @@
+//! Claims due rows, applies the policy gate and limits, and starts conversations.
+
+pub(super) mod admission;
+pub(super) mod dispatcher;
+pub(super) mod feeder;
+pub(super) mod gate;
+pub(super) mod requeue;
+pub(super) mod waiting;
