@@ -27,7 +27,7 @@ const BOTH_DATABASES: &[(&str, &[&str])] = &[
             "calls::tests::",
             "notices::submit::tests::",
             "batches::submit::tests::",
-            "finish_call::tests::",
+            "finish::tests::",
             "campaigns::",
             "do_not_call::tests::",
             "exports::tests::",

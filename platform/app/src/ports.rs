@@ -4,6 +4,7 @@
 
 use crate::requests::click_spec::{AdditionSpec, Side};
 use crate::secrets::Plain;
+use serde::{Deserialize, Serialize};
 use std::path::Path;
 use std::pin::Pin;
 use tokio::io::AsyncRead;
@@ -122,8 +123,7 @@ pub enum MailError {
     Unavailable(String),
 }
 
-/// The click-to-call conversations of this node: whoever carries them. Absent in a process that
-/// makes no calls.
+/// The conversations that run on this node. Absent in a process without the `calls` role.
 pub trait Conversations: Send + Sync + 'static {
     /// Takes a line for the caller of a click that is about to be stored. The conversation takes it
     /// over when it starts; where it does not start within some seconds, the line is given back.
@@ -141,22 +141,20 @@ pub trait Conversations: Send + Sync + 'static {
     /// Gives back what was taken for a click that was not stored after all.
     fn release(&self, conversation: &ConversationId);
 
-    /// Ends a conversation, whatever it is doing; one that has been stored and has not started yet
-    /// is ended as soon as it would. Idempotent. The caller has seen to it that there is such a
-    /// conversation and that it is not over.
-    fn cancel(&self, account: &AccountId, conversation: &ConversationId);
-
-    /// Calls a third party into a conversation; gives the identifier of its call.
-    fn add<'a>(
+    /// Sends a command to a conversation of the account.
+    fn send<'a>(
         &'a self,
         account: &'a AccountId,
         conversation: &'a ConversationId,
-        addition: AdditionSpec,
-    ) -> Pin<Box<dyn Future<Output = Result<CallId, NotAdded>> + Send + 'a>>;
+        command: Command,
+    ) -> Replying<'a>;
 
     /// How a conversation of the account stands, while it runs here.
-    fn state(&self, account: &AccountId, conversation: &ConversationId)
-    -> Option<LiveConversation>;
+    fn state(
+        &self,
+        account: &AccountId,
+        conversation: &ConversationId,
+    ) -> Option<ConversationState>;
 
     /// How far it is: [`Self::state`] without its story.
     fn phase(
@@ -166,8 +164,29 @@ pub trait Conversations: Send + Sync + 'static {
     ) -> Option<ConversationPhase>;
 }
 
-/// Why a click cannot start now.
-#[derive(Debug, Clone, PartialEq, Eq)]
+/// A command to a conversation. Commands and replies are serialisable, so that a node can forward them.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Command {
+    /// End it in any state, even before it starts. Idempotent, and never fails.
+    Cancel,
+    /// Call a third party.
+    AddParty(Box<AdditionSpec>),
+}
+
+/// The reply to a command that was accepted.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Reply {
+    /// The leg that the command added, if any.
+    pub call: Option<CallId>,
+}
+
+/// The pending reply to a command.
+pub type Replying<'a> = Pin<Box<dyn Future<Output = Result<Reply, CommandError>> + Send + 'a>>;
+
+/// Why a leg cannot be dialled now.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Busy {
     /// At its limit: `account`, or the trunk of this name.
     Limit(String),
@@ -180,14 +199,13 @@ pub enum Busy {
     Refused {
         /// What to answer.
         code: ErrorCode,
-        /// The deciding rule.
-        rule: &'static str,
     },
 }
 
-/// Why no third party is called.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum NotAdded {
+/// Why a command was refused.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CommandError {
     /// The account has no such conversation here.
     Unknown,
     /// The conversation cannot take one in now.
@@ -198,7 +216,7 @@ pub enum NotAdded {
 
 /// How a live conversation stands.
 #[derive(Debug, Clone, PartialEq)]
-pub struct LiveConversation {
+pub struct ConversationState {
     /// Its identifier.
     pub conversation: ConversationId,
     /// The request that asked for it.

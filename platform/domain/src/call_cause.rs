@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::Fault;
-use crate::notice::HangUpWhy;
+use crate::conversation::HangUpWhy;
 use crate::termination::{EndKind, Termination};
 
 /// `callCause`, `cause` of the published interface.

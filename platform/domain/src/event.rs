@@ -4,8 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::call_cause::CallCause;
-use crate::conversation::{self, ByeType, EndedBy, Party};
-use crate::notice::{HangUpWhy, Segment};
+use crate::conversation::{ByeType, EndedBy, HangUpWhy, Party, Segment};
 use crate::{Fault, Micros, Number, Termination};
 
 /// One fact of a conversation.
@@ -132,12 +131,12 @@ pub enum EventBody {
     /// Something is played to the party, or over what it hears.
     VoiceStarted {
         /// What.
-        what: conversation::Segment,
+        what: Segment,
     },
     /// What was to be played cannot be: the library has lost it.
     VoiceMissing {
         /// What.
-        what: conversation::Segment,
+        what: Segment,
         /// Why.
         why: String,
     },

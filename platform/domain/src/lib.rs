@@ -19,7 +19,6 @@ pub mod error_code;
 pub mod event;
 pub mod ids;
 pub mod lang;
-pub mod notice;
 pub mod numbers;
 pub mod parameter;
 pub mod policy;

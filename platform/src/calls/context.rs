@@ -26,7 +26,7 @@ pub(crate) struct CallContext {
     /// Batches that were paused or cancelled.
     pub(crate) halted: Arc<Halted>,
     pub(crate) gate: Gate,
-    /// The click-to-call conversations.
+    /// The conversations that run here.
     pub(crate) conversations: Arc<ConversationRegistry>,
     /// Stores the SIP messages of conversations that are over.
     pub(crate) traces: Keeper,
@@ -37,7 +37,7 @@ pub(crate) struct CallContext {
 
 impl CallContext {
     /// A conversation's way to the engine.
-    pub(crate) fn line(&self) -> EngineClient {
+    pub(crate) fn engine_client(&self) -> EngineClient {
         EngineClient::new(Arc::clone(&self.engine), self.closing.clone())
     }
 }

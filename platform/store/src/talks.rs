@@ -35,43 +35,19 @@ pub struct Talk {
     pub ended_at: Micros,
 }
 
-/// Everything that the end of a conversation leaves behind.
-#[derive(Debug, Clone, PartialEq)]
-pub struct TalkEnding {
-    /// How it ended.
-    pub talk: Talk,
-    /// The call record of each leg.
-    pub calls: Vec<Cdr>,
-    /// Its record and story.
-    pub conversation: NewConversation,
-    /// The callback events that it causes.
-    pub deliveries: Vec<NewDelivery>,
-}
-
-/// Ends a conversation: every one of its attempts, its call records, its story and its callback
-/// events in one transaction, exactly once. Gives false, and changes nothing, where it had ended
-/// already.
+/// Stores how a click-to-call conversation ended, and ends the attempts of its other legs. It
+/// belongs in the transaction of [`attempts::finish_attempt`].
 ///
 /// # Errors
 /// Those of a write.
 pub async fn finish(
     tx: &impl ConnectionTrait,
     account: &AccountId,
-    ending: &TalkEnding,
-) -> Result<bool, StoreError> {
-    let talk = &ending.talk;
-    let ended =
-        attempts::end_all(tx, account, &talk.request, &talk.conversation, talk.ended_at).await?;
-    if ended == 0 {
-        return Ok(false);
-    }
-    calls::insert(tx, account, &ending.calls).await?;
-    conversations::insert(tx, account, &ending.conversation).await?;
+    talk: &Talk,
+) -> Result<(), StoreError> {
+    attempts::end_all(tx, account, &talk.request, &talk.conversation, talk.ended_at).await?;
     Entity::insert(row(account, talk)).exec_without_returning(tx).await?;
-    for delivery in &ending.deliveries {
-        deliveries::insert(tx, account, delivery).await?;
-    }
-    Ok(true)
+    Ok(())
 }
 
 fn row(account: &AccountId, talk: &Talk) -> ActiveModel {

@@ -9,13 +9,13 @@ use super::*;
 use crate::auth::{ReadCalls, SendNotices};
 use crate::cdrs;
 use crate::conversations;
-use crate::conversations::finish_call::AttemptFacts;
+use crate::conversations::finish::{ConversationFacts, LegRecord};
 use crate::fakes::{ACCOUNT, APPID, TENANT, World};
 use std::collections::BTreeMap;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::campaign::{CallResult, Caps, NumberResult, Rule};
+use yunling_domain::conversation::{Party, Summary};
 use yunling_domain::error_code::{BAD_PARAMETER, CALLER_ID_NOT_FOR_APPLICATION, CONFLICT};
-use yunling_domain::notice::Outcome;
 use yunling_domain::{AccountId, EndKind, Fault, Micros, Termination};
 use yunling_store::attempts;
 use yunling_store::attempts::{Attempt, AttemptLane, of_request};
@@ -93,7 +93,7 @@ pub(super) async fn queued(world: &World, id: &RequestId) -> Vec<Attempt> {
     all.into_iter().filter(|one| one.state != attempts::AttemptState::Ended).collect()
 }
 
-fn outcome(result: CallResult) -> Outcome {
+fn leg(attempt: &Attempt, result: CallResult, start: Micros) -> LegRecord {
     let answered = result.is_answered();
     let (reason, fault, code) = match result {
         CallResult::Confirmed | CallResult::Answered => (None, Fault::Nobody, None),
@@ -111,37 +111,28 @@ fn outcome(result: CallResult) -> Outcome {
     let mut termination =
         Termination::new(if is_lost { EndKind::NoReply } else { EndKind::Rejected });
     termination.sip_code = code;
-    Outcome {
-        answered,
-        crossed_answer: false,
-        result: u8::from(!answered),
-        reason,
-        input_key: (result == CallResult::Confirmed).then_some('1'),
-        cause: if answered { CallCause::Completed } else { CallCause::Failed },
-        fault,
+    LegRecord {
+        answered_at: answered.then(|| start.plus_ms(10_000)),
+        ended_at: start.plus_ms(30_000),
+        trunk: Some("carrier-a".into()),
+        cause: match reason {
+            None => CallCause::Completed,
+            Some(1) => CallCause::NoAnswer,
+            Some(_) => CallCause::Failed,
+        },
         termination: Some(termination),
         attempts: u8::from(result.was_dialled()),
-        plays: 1,
+        ..LegRecord::undialled(&attempt.queued, Party::FIRST, start, fault)
     }
 }
 
 /// Lets a call end as the dispatcher would: after 30 s, answered calls after 20 s of talk.
 pub(super) async fn end(world: &World, attempt: Attempt, result: CallResult, rule: Option<&str>) {
-    let start = world.app.clock().now();
-    let answered_at = result.is_answered().then(|| start.plus_ms(10_000));
-    let facts = AttemptFacts {
-        started_at: start,
-        ring_at: None,
-        answered_at,
-        ended_at: start.plus_ms(30_000),
-        trunk: Some("carrier-a".into()),
-        from_number: attempt.queued.from_number.clone(),
-        rule: rule.map(str::to_owned),
-        figures: None,
-        traceparent: None,
-        attempt,
-    };
-    assert!(conversations::finish_call(&world.app, facts, &outcome(result), &[]).await.unwrap());
+    let mut leg = leg(&attempt, result, world.app.clock().now());
+    leg.rule = rule.map(str::to_owned).or(leg.rule);
+    let input_key = (result == CallResult::Confirmed).then_some('1');
+    let facts = ConversationFacts::new(attempt, Summary::Notice { input_key }, vec![leg]);
+    assert!(conversations::finish(&world.app, &facts, &[]).await.unwrap());
 }
 
 /// The world's clock begins at 14:00 on Tuesday, 2026-11-24, in Shanghai.

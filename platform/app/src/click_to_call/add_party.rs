@@ -3,12 +3,13 @@
 use super::submit::{ClickRequest, gate, validate};
 use crate::auth::{Dial, Granted};
 use crate::conversations::find;
-use crate::ports::NotAdded;
+use crate::ports::Command;
+use crate::ports::CommandError;
 use crate::requests::click_spec::AdditionSpec;
 use crate::{App, AppError};
 use yunling_domain::conversation::AddRefusal;
 use yunling_domain::error_code::{
-    ALREADY_THREE, CONVERSATION_ENDED, NOT_BRIDGED, UNKNOWN_APPLICATION,
+    ALREADY_THREE, CONVERSATION_ENDED, INTERNAL, NOT_BRIDGED, UNKNOWN_APPLICATION,
 };
 use yunling_domain::{ApplicationId, CallId, ConversationId};
 use yunling_store::talks;
@@ -51,22 +52,29 @@ pub async fn add_party(
         record: checked.record,
         timeout_s: checked.timeout_s,
     };
-    let Some(talks) = app.conversations() else { return Err(AppError::new(NOT_BRIDGED)) };
+    let Some(conversations) = app.conversations() else { return Err(AppError::new(NOT_BRIDGED)) };
     let turns = gate::Turns::begin(app);
     loop {
-        match talks.add(account, conversation, addition.clone()).await {
-            Err(NotAdded::Busy(busy)) if turns.next(&busy).await => {}
-            outcome => return outcome.map_err(refused),
+        match conversations
+            .send(account, conversation, Command::AddParty(Box::new(addition.clone())))
+            .await
+        {
+            Err(CommandError::Busy(busy)) if turns.next(&busy).await => {}
+            outcome => {
+                return outcome.map_err(refused)?.call.ok_or_else(|| AppError::new(INTERNAL));
+            }
         }
     }
 }
 
-fn refused(refusal: NotAdded) -> AppError {
+fn refused(refusal: CommandError) -> AppError {
     match refusal {
         // It has not begun yet.
-        NotAdded::Unknown | NotAdded::Refused(AddRefusal::NotBridged) => AppError::new(NOT_BRIDGED),
-        NotAdded::Refused(AddRefusal::AlreadyThree) => AppError::new(ALREADY_THREE),
-        NotAdded::Refused(AddRefusal::Ended) => AppError::new(CONVERSATION_ENDED),
-        NotAdded::Busy(busy) => gate::busy(busy),
+        CommandError::Unknown | CommandError::Refused(AddRefusal::NotBridged) => {
+            AppError::new(NOT_BRIDGED)
+        }
+        CommandError::Refused(AddRefusal::AlreadyThree) => AppError::new(ALREADY_THREE),
+        CommandError::Refused(AddRefusal::Ended) => AppError::new(CONVERSATION_ENDED),
+        CommandError::Busy(busy) => gate::busy(busy),
     }
 }

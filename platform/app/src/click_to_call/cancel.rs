@@ -3,6 +3,7 @@
 
 use crate::auth::{Dial, Granted, Page};
 use crate::conversations::find;
+use crate::ports::Command;
 use crate::{App, AppError};
 use yunling_domain::{ApplicationId, ConversationId};
 use yunling_store::clicks::Click;
@@ -25,8 +26,8 @@ pub async fn cancel(
     let click = find::find(app, account, application, conversation, page).await?;
     let runs_here =
         app.conversations().filter(|talks| talks.phase(account, conversation).is_some());
-    if let Some(talks) = runs_here {
-        talks.cancel(account, conversation);
+    if let Some(conversations) = runs_here {
+        let _ = conversations.send(account, conversation, Command::Cancel).await;
         // Should this node put its row back undialled, whoever claims it next obeys the row.
         mark(app, &click).await?;
         return Ok(());
@@ -36,8 +37,8 @@ pub async fn cancel(
     }
     mark(app, &click).await?;
     // Claimed here already, it ends without another look at its row.
-    if let Some(talks) = app.conversations() {
-        talks.cancel(account, conversation);
+    if let Some(conversations) = app.conversations() {
+        let _ = conversations.send(account, conversation, Command::Cancel).await;
     }
     app.poke().dispatcher();
     Ok(())

@@ -3,7 +3,7 @@
 use crate::auth::{Granted, Page, ReadCalls, Scope};
 use crate::compliance::number_privacy;
 use crate::conversations::find;
-use crate::ports::{LiveConversation, LiveLeg};
+use crate::ports::{ConversationState, LiveLeg};
 use crate::recordings::RecordingFacts;
 use crate::{App, AppError, recordings};
 use yunling_domain::conversation::CallStatus;
@@ -129,7 +129,7 @@ pub async fn get(
     Ok(TalkView { click, request, state, legs, ending, recording, events })
 }
 
-fn of_live(live: &LiveConversation) -> Vec<LegView> {
+fn of_live(live: &ConversationState) -> Vec<LegView> {
     let view = |leg: &LiveLeg| LegView {
         seq: leg.party.0.into(),
         call: leg.call.clone(),

@@ -30,7 +30,11 @@ pub async fn segment(
         Segment::CallerVoice => names.caller.as_deref(),
         Segment::CalleeVoice => names.callee.as_deref(),
         Segment::LastMinute => last_minute,
-        Segment::RingbackTone | Segment::BusyTone | Segment::HoldMusic => None,
+        Segment::RingbackTone
+        | Segment::BusyTone
+        | Segment::HoldMusic
+        | Segment::Contents
+        | Segment::FinishVoice => None,
     };
     if let Some(name) = named {
         match media(app, application, name).await {
@@ -52,7 +56,11 @@ fn default(app: &App, segment: Segment) -> Option<Encoded> {
         Segment::FailVoice => spoken(phrase::NO_ANSWER).or_else(|| Some(tones::busy())),
         Segment::HoldMusic => Some(tones::hold_music()),
         Segment::LastMinute => spoken(phrase::ONE_MINUTE_LEFT),
-        Segment::Greeting | Segment::CallerVoice | Segment::CalleeVoice => None,
+        Segment::Greeting
+        | Segment::CallerVoice
+        | Segment::CalleeVoice
+        | Segment::Contents
+        | Segment::FinishVoice => None,
     }
 }
 

@@ -3,7 +3,6 @@
 pub(crate) mod event_streams;
 pub(crate) mod find;
 pub mod finish;
-pub mod finish_call;
 pub mod follow;
 pub mod get_sip;
 pub mod live;
@@ -12,7 +11,6 @@ pub mod status_callbacks;
 pub mod timeline;
 
 pub use finish::finish;
-pub use finish_call::finish_call;
 pub use follow::follow;
 pub use get_sip::get_sip;
 pub use status_callbacks::queue_status;

@@ -5,8 +5,8 @@ use crate::{App, AppError};
 use std::sync::Arc;
 use yunling_assets::{Encoded, phrase};
 use yunling_domain::contents::{Content, NoticeSpec};
+use yunling_domain::conversation::notice::LAST_CONTENT_MARK;
 use yunling_domain::error_code::{INTERNAL, UNKNOWN_MEDIA, UNSPEAKABLE};
-use yunling_domain::notice::LAST_CONTENT_MARK;
 use yunling_domain::{Lang, speech};
 
 /// One stretch of what is played.

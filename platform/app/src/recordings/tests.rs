@@ -14,6 +14,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::io::AsyncReadExt as _;
 use yunling_domain::call_cause::CallCause;
+use yunling_domain::conversation::Summary;
 use yunling_domain::conversation::{ByeType, EndedBy, Ending, Party};
 use yunling_domain::error_code::{
     LINK_EXPIRED, LINK_INVALID, RANGE_NOT_SATISFIABLE, RECORDING_DELETED, RECORDING_NOT_READY,
@@ -300,40 +301,22 @@ async fn clicked(world: &World) -> ConversationFacts {
     let (caller, application) = (world.caller::<Dial>(), ApplicationId::new(APPID));
     let envelope = click_to_call::submit::Envelope::default();
     let taken = click_to_call::submit(&world.app, &caller, &application, &request, envelope);
-    let click_to_call::submit::Accepted { conversation, request, .. } = taken.await.unwrap();
-    let at = world.app.clock().now();
-    let leg = LegRecord {
-        party: Party::CALLER,
-        call: CallId::new(format!("CA-{conversation}")),
-        number: "+8613800100001".to_owned(),
-        shown: "13800100001".to_owned(),
-        line: "+861080001001".to_owned(),
-        trunk: None,
-        started_at: at,
-        ring_at: None,
-        answered_at: None,
-        ended_at: at,
-        cause: CallCause::Failed,
-        fault: Fault::Callee,
-        hangup_reason: "rejected",
-        termination: None,
-        figures: None,
-        rule: None,
-    };
-    ConversationFacts {
-        account: account(),
-        application,
-        conversation,
-        request,
-        ending: Ending { bye_type: ByeType::CallerNotAnswered, by: EndedBy::Caller },
-        hangup_reason: "rejected",
-        bridged_at: None,
-        legs: vec![leg],
-        recording: None,
-        is_masked: false,
-        seq: 0,
-        traceparent: None,
-    }
+    let request = taken.await.unwrap().request;
+    let rows =
+        yunling_store::attempts::of_request(world.app.store().reader(), &account(), &request).await;
+    let attempt = rows.unwrap().remove(0);
+    let leg = LegRecord::undialled(
+        &attempt.queued,
+        Party::CALLER,
+        world.app.clock().now(),
+        Fault::Callee,
+    );
+    let ending = Ending { bye_type: ByeType::CallerNotAnswered, by: EndedBy::Caller };
+    ConversationFacts::new(
+        attempt,
+        Summary::ClickToCall { ending, hangup_reason: "rejected" },
+        vec![leg],
+    )
 }
 
 /// The note of a recording's end was lost while the database was away: it is made up for from what
@@ -344,7 +327,7 @@ async fn a_recording_whose_end_was_not_noted_is_settled() {
     let mut begun_of = Vec::new();
     for _ in 0..4 {
         let facts = clicked(&world).await;
-        begun_of.push((begun(&world, facts.conversation.as_str()).await, facts));
+        begun_of.push((begun(&world, facts.attempt.queued.conversation_id.as_str()).await, facts));
     }
     let [(whole, _), (unfinished, _), (missing, _), (talking, _)] = begun_of.as_slice() else {
         panic!("four were begun")

@@ -48,11 +48,36 @@ pub enum LegInput {
     PlayFinished {
         /// The play.
         play: u32,
+        /// How it ended.
+        end: PlayEnd,
     },
-    /// Nothing is heard of it any more: taken for a hang-up (RESOLUTIONS, byeType).
-    MediaLost,
+    /// A play reached a mark.
+    Mark {
+        /// The play.
+        play: u32,
+        /// The mark.
+        mark: u32,
+    },
+    /// A DTMF digit arrived.
+    Dtmf(char),
+    /// Its media has stopped arriving.
+    MediaLost {
+        /// For how long.
+        silent_ms: u64,
+    },
     /// It is over.
     Ended(Termination),
+}
+
+/// How a play ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum PlayEnd {
+    /// It was played to its end.
+    Completed,
+    /// It was stopped or replaced, or its leg ended.
+    Cut,
+    /// It could not be started.
+    Refused,
 }
 
 /// What a timer is for. There is at most one of each.
@@ -66,6 +91,10 @@ pub enum Timer {
     EarlyAudio(Party),
     /// A minute of talk is left.
     LastMinute,
-    /// The talk has reached its greatest length; from the first bridge.
+    /// The conversation has reached its maximum duration.
     MaxDuration,
+    /// The time to press a key after a play is over.
+    KeyWindow,
+    /// A play was cut, and the end of its leg has not been reported.
+    LegEnd,
 }

@@ -1,17 +1,28 @@
-//! One party's leg: dialled over its trunks in turn, rung, up, left. What it is played and who it
-//! hears is the conversation's to decide.
+//! One leg: dialling with failover, its plays, its listen set and its end.
 
-use super::turn::Turn;
-use super::{CallStatus, DialOptions, LegInput, LegOutcome, Output, Party, Segment, Timer};
+use super::effects::Effects;
+use super::{CallStatus, LegInput, LegOutcome, Output, Party, PlayEnd, Segment, Timer};
 use crate::call_cause::{LegFacts, judge, may_fail_over};
-use crate::notice::HangUpWhy;
+use crate::conversation::HangUpWhy;
+use crate::event::EventBody;
 use crate::{EndKind, Micros, Termination};
+
+/// How a leg is dialled.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct DialOptions {
+    /// How many trunks may be tried, in order; at least 1.
+    pub trunks: usize,
+    /// How long it may ring, from the INVITE on.
+    pub ring_ms: u32,
+    /// How long a trunk may keep silent before the next one is tried.
+    pub no_reply_ms: u32,
+}
 
 /// One party's leg.
 #[derive(Debug)]
 pub(super) struct Leg {
     party: Party,
-    reach: DialOptions,
+    options: DialOptions,
     stage: Stage,
     attempt: u8,
     started_at: Micros,
@@ -21,6 +32,9 @@ pub(super) struct Leg {
     hung_up: Option<HangUpWhy>,
     /// It rang, or picked up, though we had cancelled.
     reached_late: Late,
+    /// Whether the current trunk has replied.
+    has_reply: bool,
+    listens_to: Vec<Party>,
     plays: u32,
     playing: Option<(u32, Segment)>,
 }
@@ -48,15 +62,23 @@ enum Late {
 
 /// What a leg tells the conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum News {
+pub(super) enum LegEvent {
     /// A 18x came.
-    Rings { early_media: bool },
+    Rings {
+        early_media: bool,
+    },
     /// Audio came before the answer.
     EarlyAudio,
     /// It has picked up.
     Answered,
-    /// What it was played is over.
-    Heard(Segment),
+    /// Its current play has ended.
+    Played(Segment, PlayEnd),
+    /// Its current play has reached a mark.
+    Mark(u32),
+    Dtmf(char),
+    MediaLost {
+        silent_ms: u64,
+    },
     /// It is over, and was up.
     Left,
     /// It is over, and was never answered.
@@ -65,22 +87,24 @@ pub(super) enum News {
 
 impl Leg {
     /// Dials a party over its first trunk.
-    pub(super) fn dial(party: Party, reach: DialOptions, turn: &mut Turn<'_>) -> Self {
+    pub(super) fn dial(party: Party, options: DialOptions, effects: &mut Effects) -> Self {
         let leg = Self {
             party,
-            reach,
+            options,
             stage: Stage::Dialling,
             attempt: 0,
-            started_at: turn.now,
+            started_at: effects.now,
             ring_at: None,
             answered_at: None,
             hung_up: None,
             reached_late: Late::Not,
+            has_reply: false,
+            listens_to: Vec::new(),
             plays: 0,
             playing: None,
         };
-        leg.tell(CallStatus::Initiated, turn);
-        leg.ask_trunk(turn);
+        leg.set_status(CallStatus::Initiated, effects);
+        leg.ask_trunk(effects);
         leg
     }
 
@@ -98,53 +122,61 @@ impl Leg {
         matches!(self.stage, Stage::Dialling) && self.ring_at.is_some()
     }
 
-    fn ask_trunk(&self, turn: &mut Turn<'_>) {
-        turn.put(Output::Dial { party: self.party, attempt: self.attempt });
-        self.arm(turn);
+    fn ask_trunk(&self, effects: &mut Effects) {
+        effects.put(Output::Dial { party: self.party, attempt: self.attempt });
+        self.arm(effects);
     }
 
-    fn arm(&self, turn: &mut Turn<'_>) {
-        turn.arm(Timer::NoReply(self.party), self.reach.no_reply_ms);
-        turn.arm(Timer::Ring(self.party), self.reach.ring_ms);
+    fn arm(&self, effects: &mut Effects) {
+        effects.arm(Timer::NoReply(self.party), self.options.no_reply_ms);
+        effects.arm(Timer::Ring(self.party), self.options.ring_ms);
     }
 
-    pub(super) fn on(&mut self, input: LegInput, turn: &mut Turn<'_>) -> Option<News> {
+    pub(super) fn on(&mut self, input: LegInput, effects: &mut Effects) -> Option<LegEvent> {
         match (&mut self.stage, input) {
             (Stage::Ended { .. }, _) => None,
-            (_, LegInput::Ended(termination)) => self.on_ended(termination, turn),
+            (_, LegInput::Ended(termination)) => self.on_ended(termination, effects),
             (Stage::Dialling, LegInput::Routed { trunks }) => {
-                self.reach.trunks = trunks;
+                self.options.trunks = trunks;
                 None
             }
             (Stage::Dialling, LegInput::Waits) => {
-                self.disarm(turn);
+                self.disarm(effects);
                 None
             }
             (Stage::Dialling, LegInput::Sent) => {
+                let attempt = self.attempt;
+                effects.emit(self.party, EventBody::Dialling { attempt, trunk: attempt.into() });
                 if self.ring_at.is_none() {
-                    self.arm(turn);
+                    self.arm(effects);
                 }
                 None
             }
             (Stage::Dialling, LegInput::Trying) => {
-                turn.disarm(Timer::NoReply(self.party));
+                if !std::mem::replace(&mut self.has_reply, true) {
+                    effects.emit(self.party, EventBody::Trying);
+                }
+                effects.disarm(Timer::NoReply(self.party));
                 None
             }
-            (Stage::Dialling, LegInput::Ringing { code: _, early_media }) => {
-                turn.disarm(Timer::NoReply(self.party));
+            (Stage::Dialling, LegInput::Ringing { code, early_media }) => {
+                self.has_reply = true;
+                effects.disarm(Timer::NoReply(self.party));
                 if self.ring_at.is_none() {
-                    self.ring_at = Some(turn.now);
-                    self.tell(CallStatus::Ringing, turn);
+                    self.ring_at = Some(effects.now);
+                    effects.emit(self.party, EventBody::Ringing { code, early_media });
+                    self.set_status(CallStatus::Ringing, effects);
                 }
-                Some(News::Rings { early_media })
+                Some(LegEvent::Rings { early_media })
             }
-            (Stage::Dialling, LegInput::EarlyAudio) => Some(News::EarlyAudio),
+            (Stage::Dialling, LegInput::EarlyAudio) => Some(LegEvent::EarlyAudio),
             (Stage::Dialling, LegInput::Answered) => {
-                self.disarm(turn);
-                self.answered_at = Some(turn.now);
+                self.disarm(effects);
+                self.answered_at = Some(effects.now);
                 self.stage = Stage::Up;
-                self.tell(CallStatus::Answered, turn);
-                Some(News::Answered)
+                effects.emit(self.party, EventBody::Answered);
+                self.set_status(CallStatus::Answered, effects);
+                Some(LegEvent::Answered)
             }
             (Stage::GivingUp, LegInput::Ringing { .. }) => {
                 if self.reached_late == Late::Not {
@@ -153,45 +185,30 @@ impl Leg {
                 None
             }
             (Stage::GivingUp, LegInput::Answered) => {
-                self.picked_up_late(turn);
+                self.picked_up_late(effects);
                 None
             }
-            (Stage::Up, LegInput::MediaLost) => {
-                // Whoever is gone does not confirm that it leaves: the others are not to wait for
-                // that.
-                self.hang_up(HangUpWhy::MediaLost, turn);
-                Some(News::Left)
+            (Stage::Up, LegInput::MediaLost { silent_ms }) => {
+                Some(LegEvent::MediaLost { silent_ms })
             }
-            (Stage::Up, LegInput::PlayFinished { play }) => {
+            (Stage::Up, LegInput::Dtmf(digit)) => Some(LegEvent::Dtmf(digit)),
+            (Stage::Up, LegInput::Mark { play, mark }) => {
+                self.playing.filter(|(current, _)| *current == play).map(|_| LegEvent::Mark(mark))
+            }
+            (Stage::Up, LegInput::PlayFinished { play, end }) => {
                 let (_, what) = self.playing.take_if(|(current, _)| *current == play)?;
-                Some(News::Heard(what))
+                Some(LegEvent::Played(what, end))
             }
             _ => None,
         }
     }
 
-    /// The trunk kept silent for too long: the next one may be tried once it has confirmed.
-    pub(super) fn on_no_reply(&mut self, turn: &mut Turn<'_>) {
-        self.give_up(HangUpWhy::NoReply, turn);
-    }
-
-    /// Nobody answered in time.
-    pub(super) fn on_rung_out(&mut self, turn: &mut Turn<'_>) {
-        self.give_up(HangUpWhy::RingTimeout, turn);
-    }
-
-    fn give_up(&mut self, why: HangUpWhy, turn: &mut Turn<'_>) {
-        if matches!(self.stage, Stage::Dialling) {
-            self.hang_up(why, turn);
-        }
-    }
-
     /// Ends the leg, if nobody has yet. One that only waits for a silent trunk's word is not dialled
     /// again.
-    pub(super) fn hang_up(&mut self, why: HangUpWhy, turn: &mut Turn<'_>) {
+    pub(super) fn hang_up(&mut self, why: HangUpWhy, effects: &mut Effects) {
         match self.stage {
             Stage::Dialling => {
-                self.disarm(turn);
+                self.disarm(effects);
                 self.stage = Stage::GivingUp;
             }
             Stage::Up => {
@@ -200,70 +217,86 @@ impl Leg {
             }
             Stage::GivingUp if self.hung_up == Some(HangUpWhy::NoReply) => {
                 self.hung_up = Some(why);
-                return;
+                return effects.emit(self.party, EventBody::HangingUp { why });
             }
             Stage::GivingUp | Stage::Leaving | Stage::Ended { .. } => return,
         }
         self.hung_up = Some(why);
-        turn.put(Output::HangUp { party: self.party, why });
+        effects.emit(self.party, EventBody::HangingUp { why });
+        effects.put(Output::HangUp { party: self.party, why });
     }
 
     /// Plays to the party, if it is up.
-    pub(super) fn play(&mut self, what: Segment, turn: &mut Turn<'_>) {
+    pub(super) fn play(&mut self, what: Segment, effects: &mut Effects) {
         if self.is_up() {
             self.plays += 1;
             self.playing = Some((self.plays, what));
-            turn.put(Output::Play { party: self.party, play: self.plays, what });
+            effects.put(Output::Play { party: self.party, play: self.plays, what });
         }
     }
 
     /// Stops what it is played, if anything is.
-    pub(super) fn quiet(&mut self, turn: &mut Turn<'_>) {
+    pub(super) fn stop_play(&mut self, effects: &mut Effects) {
         if let Some((play, _)) = self.playing.take() {
-            turn.put(Output::StopPlay { party: self.party, play });
+            effects.put(Output::StopPlay { party: self.party, play });
         }
     }
 
     /// Whether the party is being played this.
-    pub(super) fn hears(&self, what: Segment) -> bool {
+    pub(super) fn is_playing(&self, what: Segment) -> bool {
         self.playing.is_some_and(|(_, playing)| playing == what)
     }
 
-    fn on_ended(&mut self, termination: Termination, turn: &mut Turn<'_>) -> Option<News> {
-        self.disarm(turn);
+    /// Replaces its listen set. Only a change becomes an output.
+    pub(super) fn listen(&mut self, to: Vec<Party>, effects: &mut Effects) {
+        if self.listens_to != to && !matches!(self.stage, Stage::Ended { .. }) {
+            self.listens_to.clone_from(&to);
+            effects.put(Output::Listen { party: self.party, to });
+        }
+    }
+
+    fn on_ended(&mut self, termination: Termination, effects: &mut Effects) -> Option<LegEvent> {
+        self.disarm(effects);
         self.playing = None;
         if termination.kind == EndKind::CancelledAfterAnswer {
-            self.picked_up_late(turn);
+            self.picked_up_late(effects);
         }
         let next = self.attempt.saturating_add(1);
-        let has_next = next > self.attempt && usize::from(next) < self.reach.trunks;
+        let has_next = next > self.attempt && usize::from(next) < self.options.trunks;
         if has_next && may_fail_over(&termination, &self.facts()) {
-            turn.put(Output::TrunkFailed { party: self.party, attempt: self.attempt, termination });
+            effects.emit(
+                self.party,
+                EventBody::TrunkFailed { trunk: self.attempt.into(), termination },
+            );
+            self.has_reply = false;
+            self.listens_to.clear();
             self.attempt = next;
             self.hung_up = None;
             self.stage = Stage::Dialling;
-            self.ask_trunk(turn);
+            self.ask_trunk(effects);
             return None;
         }
         let cause = judge(&termination, &self.facts()).call_cause;
-        self.stage = Stage::Ended { at: turn.now, termination };
-        turn.put(Output::Status {
+        effects.emit(self.party, EventBody::Ended { termination: termination.clone() });
+        self.stage = Stage::Ended { at: effects.now, termination };
+        effects.put(Output::Status {
             party: self.party,
             status: CallStatus::Completed,
             cause: Some(cause),
             hangup_reason: self.outcome().map(|outcome| outcome.hangup_reason()),
         });
         match (self.answered_at, self.hung_up) {
+            // The program has already treated it as gone.
             (Some(_), Some(HangUpWhy::MediaLost)) => None,
-            (Some(_), _) => Some(News::Left),
-            (None, _) => Some(News::Failed),
+            (Some(_), _) => Some(LegEvent::Left),
+            (None, _) => Some(LegEvent::Failed),
         }
     }
 
-    fn picked_up_late(&mut self, turn: &mut Turn<'_>) {
+    fn picked_up_late(&mut self, effects: &mut Effects) {
         if self.answered_at.is_none() && self.reached_late != Late::PickedUp {
             self.reached_late = Late::PickedUp;
-            turn.put(Output::AnswerCrossedCancel(self.party));
+            effects.emit(self.party, EventBody::AnswerCrossedCancel);
         }
     }
 
@@ -275,15 +308,15 @@ impl Leg {
         }
     }
 
-    fn disarm(&self, turn: &mut Turn<'_>) {
-        turn.disarm(Timer::NoReply(self.party));
-        turn.disarm(Timer::Ring(self.party));
-        turn.disarm(Timer::EarlyAudio(self.party));
+    fn disarm(&self, effects: &mut Effects) {
+        effects.disarm(Timer::NoReply(self.party));
+        effects.disarm(Timer::Ring(self.party));
+        effects.disarm(Timer::EarlyAudio(self.party));
     }
 
-    fn tell(&self, status: CallStatus, turn: &mut Turn<'_>) {
+    fn set_status(&self, status: CallStatus, effects: &mut Effects) {
         let party = self.party;
-        turn.put(Output::Status { party, status, cause: None, hangup_reason: None });
+        effects.put(Output::Status { party, status, cause: None, hangup_reason: None });
     }
 
     /// What it came to; nothing while it has not ended.

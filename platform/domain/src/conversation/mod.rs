@@ -1,123 +1,105 @@
-//! The machine of a click-to-call conversation: ring the caller, greet it, ring the callee on its
-//! behalf, connect the two, take third parties in, end.
+//! The state machine of a conversation: a core with legs, plays, listen sets, recording and timers,
+//! and a program that decides what to do with them.
 //!
-//! Source: RESOLUTIONS, "Click-to-call surface" and "Why a leg failed". The machine is told what
-//! happened ([`Input`]) and answers with what is to be done ([`Output`]), in order. It never fails:
-//! what does not fit (late, repeated, foreign) is ignored. The state of the whole follows from its
-//! legs, of which each keeps its own.
-//!
-//! What always holds, whatever comes in:
-//! - [`Output::Finished`] comes exactly once and last, provided that every leg's end is reported;
-//! - every party's statuses come in order and once each, `completed` with the leg's end;
-//! - nobody is played anything, or connected, who is not up; at most three are;
-//! - nobody is dialled once the conversation ends, nor twice after having been rung;
-//! - a recording that starts is stopped before the end.
+//! It takes an [`Input`] and returns [`Output`]s to execute in order. Late, repeated and unknown
+//! inputs are ignored. For any sequence of inputs:
+//! - [`Output::Finished`] comes once and last, provided that every leg's end is reported;
+//! - each leg's statuses come in order and once each;
+//! - only an answered leg is played to or bridged;
+//! - no leg is dialled again after it rang, or once the conversation is ending;
+//! - no timer or recording is left running.
 
 mod callback;
-mod calling;
+pub mod click_to_call;
+mod core;
+mod effects;
 mod input;
 mod leg;
+pub mod notice;
 mod outcome;
 mod output;
 mod party;
-mod phase;
-mod plan;
-mod room;
-mod turn;
 
 pub use callback::{CdrCallback, CdrFacts, StatusCallback, StatusFacts};
-pub use input::{Input, LegInput, Timer};
-pub use outcome::{ByeType, EndedBy, Ending, LegOutcome, Outcome};
-pub use output::{AddRefusal, CallStatus, Connection, Output, Segment};
-pub use party::Party;
-pub use plan::{Addition, DialOptions, Plan, Record, Ringback, Voices};
+pub use click_to_call::{Addition, ConversationPhase, Record, Ringback, Voices};
+pub use input::{Input, LegInput, PlayEnd, Timer};
+pub use leg::DialOptions;
+pub use outcome::{ByeType, EndedBy, Ending, LegOutcome, Outcome, Summary};
+pub use output::{AddRefusal, CallStatus, HangUpWhy, Output, Segment};
+pub use party::{Party, Role};
 
+use self::core::Core;
 use crate::Micros;
-use crate::notice::HangUpWhy;
-pub use phase::ConversationPhase;
-use phase::{Desk, Phase};
-use room::Room;
-use turn::{Timers, Turn};
+use click_to_call::ClickToCall;
+use notice::Notice;
 
-/// One conversation of two or three parties.
+/// One conversation.
 #[derive(Debug)]
-pub struct ConversationMachine {
-    plan: Plan,
-    phase: Phase,
-    room: Room,
-    timers: Timers,
+pub struct Conversation {
+    core: Core,
+    program: Program,
+    is_over: bool,
 }
 
-impl ConversationMachine {
-    /// A conversation that waits for [`Input::Start`].
-    pub fn new(plan: Plan) -> Self {
-        Self { plan, phase: Phase::Idle, room: Room::default(), timers: Timers::default() }
+/// The script of a conversation.
+#[derive(Debug)]
+enum Program {
+    Notice(Notice),
+    ClickToCall(ClickToCall),
+}
+
+impl Conversation {
+    /// A notice or verification code that waits for [`Input::Start`].
+    pub fn notice(plan: notice::Plan) -> Self {
+        Self::new(Program::Notice(Notice::new(plan)))
     }
 
-    /// Takes what happened; gives back what is to be done, in order.
+    /// A click-to-call conversation that waits for [`Input::Start`].
+    pub fn click_to_call(plan: click_to_call::Plan) -> Self {
+        Self::new(Program::ClickToCall(ClickToCall::new(plan)))
+    }
+
+    fn new(program: Program) -> Self {
+        Self { core: Core::default(), program, is_over: false }
+    }
+
+    /// Applies an input, and returns what to do.
     pub fn handle(&mut self, now: Micros, input: Input) -> Vec<Output> {
-        let mut turn = Turn::new(now, &mut self.timers);
-        let Some(input) = turn.admit(input) else { return turn.into_outputs() };
-        let phase = std::mem::replace(&mut self.phase, Phase::Over);
-        let mut desk = Desk { plan: &self.plan, room: &mut self.room, turn: &mut turn };
-        self.phase = take(phase, input, &mut desk);
-        if matches!(self.phase, Phase::Closing)
-            && let Some(outcome) = self.room.outcome()
-        {
-            turn.put(Output::Finished(outcome));
-            self.phase = Phase::Over;
+        if let Some(event) = self.core.handle(now, input) {
+            match &mut self.program {
+                Program::Notice(program) => program.on(event, &mut self.core),
+                Program::ClickToCall(program) => program.on(event, &mut self.core),
+            }
         }
-        turn.into_outputs()
+        if !self.is_over
+            && let Some(legs) = self.core.ended_legs()
+        {
+            self.is_over = true;
+            let summary = match &self.program {
+                Program::Notice(program) => program.summary(),
+                Program::ClickToCall(program) => program.summary(&legs),
+            };
+            self.core.finish(summary, legs);
+        }
+        self.core.effects.take()
     }
 
     /// How far it is.
     pub fn phase(&self) -> ConversationPhase {
-        self.phase.shown()
+        match &self.program {
+            _ if self.core.is_ending() => ConversationPhase::Ending,
+            Program::Notice(_) => ConversationPhase::Callee,
+            Program::ClickToCall(program) => program.phase(),
+        }
     }
 
-    /// What a party's leg came to; nothing while it has not ended.
+    /// The result of a leg that has ended.
     pub fn leg_outcome(&self, party: Party) -> Option<LegOutcome> {
-        self.room.leg_outcome(party)
+        self.core.leg(party)?.outcome()
     }
 
-    /// Whether it is over.
+    /// Whether [`Output::Finished`] was returned.
     pub fn is_over(&self) -> bool {
-        matches!(self.phase, Phase::Over)
+        self.is_over
     }
 }
-
-fn take(phase: Phase, input: Input, desk: &mut Desk<'_, '_>) -> Phase {
-    match input {
-        Input::Start => phase.start(desk),
-        Input::Leg(party, input) => {
-            let news = desk.room.leg(party).and_then(|leg| leg.on(input, desk.turn));
-            match news {
-                Some(news) => phase.on_news(party, news, desk),
-                None => phase,
-            }
-        }
-        Input::Timer(Timer::NoReply(party)) => {
-            if let Some(leg) = desk.room.leg(party) {
-                leg.on_no_reply(desk.turn);
-            }
-            phase
-        }
-        Input::Timer(Timer::Ring(party)) => {
-            if let Some(leg) = desk.room.leg(party) {
-                leg.on_rung_out(desk.turn);
-            }
-            phase
-        }
-        Input::Timer(Timer::EarlyAudio(party)) => phase.on_silence(party, desk),
-        Input::Timer(Timer::LastMinute) => phase.on_last_minute(desk),
-        Input::Timer(Timer::MaxDuration) => phase.on_max_duration(desk),
-        Input::Add(addition) => phase.on_add(&addition, desk),
-        Input::Cancel => phase.on_ordered_end(EndedBy::Api, HangUpWhy::Requested, desk),
-        Input::Shutdown => phase.on_ordered_end(EndedBy::Platform, HangUpWhy::PlatformFault, desk),
-    }
-}
-
-#[cfg(test)]
-mod invariants;
-#[cfg(test)]
-mod scripts;

@@ -1,21 +1,54 @@
 use serde::{Deserialize, Serialize};
 
 use super::Party;
-use crate::call_cause::CallCause;
-use crate::notice::HangUpWhy;
+use crate::call_cause::{CallCause, Verdict};
+use crate::conversation::HangUpWhy;
+use crate::event::EventBody;
 use crate::{Fault, Micros, Termination};
 
 /// What a conversation came to.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outcome {
-    /// How it ended.
-    pub ending: Ending,
-    /// Every party's leg, by `callSeq`.
+    /// The program's result.
+    pub summary: Summary,
+    /// Every leg, by `callSeq`; none if it was stopped before it started.
     pub legs: Vec<LegOutcome>,
-    /// When its parties were first connected.
+    /// The first leg's cause and fault, or those of the stop.
+    pub verdict: Verdict,
+    /// When its parties were first bridged.
     pub bridged_at: Option<Micros>,
-    /// When recording started.
-    pub recorded_from: Option<Micros>,
+}
+
+/// The result of a program, besides that of its legs.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Summary {
+    /// A notice or verification code.
+    Notice {
+        /// The confirming key.
+        input_key: Option<char>,
+    },
+    /// A click-to-call conversation.
+    ClickToCall {
+        /// `byeType` and `endedBy`.
+        ending: Ending,
+        /// `hangupReason`.
+        hangup_reason: &'static str,
+    },
+}
+
+impl Summary {
+    /// The conversation's last event, given the cause and fault of its first leg.
+    pub fn event(self, cause: CallCause, fault: Fault) -> EventBody {
+        match self {
+            Self::Notice { input_key } => {
+                let result = u8::from(cause != CallCause::Completed);
+                EventBody::Finished { result, reason: cause.reason(), cause, fault, input_key }
+            }
+            Self::ClickToCall { ending: Ending { bye_type, by }, .. } => {
+                EventBody::TalkFinished { bye_type, by }
+            }
+        }
+    }
 }
 
 /// How a conversation ended.
@@ -113,23 +146,6 @@ impl EndedBy {
             Self::TimeLimit => "time_limit",
             Self::Platform => "platform",
         }
-    }
-}
-
-impl Outcome {
-    /// Additive `hangupReason` of the whole: that of whoever ended it.
-    pub fn hangup_reason(&self) -> &'static str {
-        let of = |party: Party| self.legs.iter().find(|leg| leg.party == party);
-        let last_third = || self.legs.iter().filter(|leg| leg.party > Party::CALLEE);
-        let leg = match self.ending.by {
-            EndedBy::Api => return HangUpWhy::Requested.name(),
-            EndedBy::TimeLimit => return HangUpWhy::MaxDuration.name(),
-            EndedBy::Platform => return HangUpWhy::PlatformFault.name(),
-            EndedBy::Caller => of(Party::CALLER),
-            EndedBy::Callee => of(Party::CALLEE),
-            EndedBy::ThirdParty => last_third().max_by_key(|leg| leg.ended_at),
-        };
-        leg.map_or(HangUpWhy::Normal.name(), LegOutcome::hangup_reason)
     }
 }
 

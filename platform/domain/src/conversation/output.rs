@@ -1,9 +1,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Outcome, Party, Timer};
-use crate::Termination;
 use crate::call_cause::CallCause;
-use crate::notice::HangUpWhy;
+use crate::event::EventBody;
 
 /// What is to be done, in order.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,9 +39,20 @@ pub enum Output {
         /// What to play.
         what: Segment,
     },
-    /// Who hears whom from now on; replaces what was said before. What is played to a party goes
-    /// before what it would hear.
-    Connect(Connection),
+    /// Replace the set of legs that a leg hears. A play takes precedence over them.
+    Listen {
+        /// The listener.
+        party: Party,
+        /// The legs it hears.
+        to: Vec<Party>,
+    },
+    /// Turn the detection of in-band DTMF on or off.
+    AwaitDtmf {
+        /// The party.
+        party: Party,
+        /// Whether digits are expected.
+        on: bool,
+    },
     /// Start the conversation's recording. Comes once at most.
     StartRecording,
     /// End it; its file is complete then.
@@ -74,17 +84,8 @@ pub enum Output {
         /// Additive `hangupReason`, on `completed` only.
         hangup_reason: Option<&'static str>,
     },
-    /// A trunk could not place a party's call; the next one is tried.
-    TrunkFailed {
-        /// The party.
-        party: Party,
-        /// Which of its trunks, counted from 0.
-        attempt: u8,
-        /// What the network said.
-        termination: Termination,
-    },
-    /// A party picked up while our CANCEL was on its way: not an answer.
-    AnswerCrossedCancel(Party),
+    /// Add to the event log: an event of one leg, or of the whole conversation.
+    Event(Option<Party>, EventBody),
     /// The addCall was taken: this is the third party.
     Added(Party),
     /// The addCall was refused.
@@ -93,26 +94,14 @@ pub enum Output {
     Finished(Outcome),
 }
 
-/// Who hears whom.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Connection {
-    /// Nobody anybody.
-    Apart,
-    /// One party hears another, who has not answered yet.
-    EarlyAudio {
-        /// Who is heard.
-        from: Party,
-        /// Who hears.
-        to: Party,
-    },
-    /// All of these hear one another; two or three.
-    Together(Vec<Party>),
-}
-
 /// What is played.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Segment {
+    /// All contents of a notice.
+    Contents,
+    /// `finishvoice`.
+    FinishVoice,
     /// `greetVoice`.
     Greeting,
     /// 450 Hz, 1 s on, 4 s off.
@@ -167,7 +156,8 @@ impl CallStatus {
 }
 
 /// Why an addCall is refused (RESOLUTIONS, addCall refused).
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum AddRefusal {
     /// The two are not connected yet.
     NotBridged,
@@ -175,4 +165,42 @@ pub enum AddRefusal {
     AlreadyThree,
     /// It is ending, or over.
     Ended,
+}
+
+/// Why we end a leg.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum HangUpWhy {
+    /// All was said.
+    Normal,
+    /// It rang for too long.
+    RingTimeout,
+    /// The trunk gave no sign of life in time.
+    NoReply,
+    /// The call reached its greatest length.
+    MaxDuration,
+    /// Somebody asked for it.
+    Requested,
+    /// The other party left.
+    OtherPartyLeft,
+    /// Nothing was heard of it any more: its network or its media is gone.
+    MediaLost,
+    /// A fault of ours, or shutdown.
+    PlatformFault,
+}
+
+impl HangUpWhy {
+    /// Its stable name.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Normal => "normal",
+            Self::RingTimeout => "ring_timeout",
+            Self::NoReply => "no_reply",
+            Self::MaxDuration => "max_duration",
+            Self::Requested => "requested",
+            Self::OtherPartyLeft => "other_party_left",
+            Self::MediaLost => "media_lost",
+            Self::PlatformFault => "platform_fault",
+        }
+    }
 }

@@ -7,8 +7,21 @@ use std::fmt;
 #[serde(transparent)]
 pub struct Party(pub u8);
 
+/// Why a leg is in its conversation.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Role {
+    /// It asked for the call. Recorded on the left channel, and never masked.
+    Caller,
+    /// The destination of the call.
+    Callee,
+    /// It was added to a conversation in progress.
+    ThirdParty,
+}
+
 impl Party {
-    /// Who is rung first.
+    /// The leg of the row that the conversation starts from.
+    pub const FIRST: Self = Self(0);
+    /// The caller of a click-to-call conversation.
     pub const CALLER: Self = Self(0);
     /// Whom the caller is connected to. When the callee leaves, the conversation is over.
     pub const CALLEE: Self = Self(1);

@@ -1,5 +1,5 @@
 use super::{Words, rule};
-use crate::notice::HangUpWhy;
+use crate::conversation::HangUpWhy;
 use crate::termination::{EndKind, Termination};
 
 /// How a leg ended: by whom, and what the network said.

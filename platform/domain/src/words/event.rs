@@ -1,7 +1,6 @@
 use super::{Words, rule, termination};
-use crate::conversation::{ByeType, EndedBy, Segment as Voice};
+use crate::conversation::{ByeType, EndedBy, HangUpWhy, Segment};
 use crate::event::{EventBody, KeyIgnored, KeyMeaning};
-use crate::notice::{HangUpWhy, Segment};
 use crate::{Fault, call_cause::CallCause};
 
 /// One event as a short sentence.
@@ -50,8 +49,8 @@ pub fn title(body: &EventBody) -> Words {
         EventBody::PlayStarted { play, what, replay } => {
             let (zh, en) = match (what, replay) {
                 (Segment::FinishVoice, _) => ("确认语音", "the closing prompt"),
-                (Segment::Contents, true) => ("内容（应要求重播）", "the contents again, as asked"),
-                (Segment::Contents, false) => ("内容", "the contents"),
+                (_, true) => ("内容（应要求重播）", "the contents again, as asked"),
+                (_, false) => ("内容", "the contents"),
             };
             Words::new(format!("第 {play} 次放音：{zh}"), format!("play {play}: {en}"))
         }
@@ -173,17 +172,19 @@ const fn hang_up(why: HangUpWhy) -> (&'static str, &'static str) {
 }
 
 /// What the parties of a conversation are played.
-const fn voice(what: Voice) -> (&'static str, &'static str) {
+const fn voice(what: Segment) -> (&'static str, &'static str) {
     match what {
-        Voice::Greeting => ("欢迎语", "the greeting"),
-        Voice::RingbackTone => ("回铃音", "the ringback tone"),
-        Voice::RingbackVoice => ("定制回铃音", "the ringback voice"),
-        Voice::BusyTone => ("忙音", "the busy tone"),
-        Voice::FailVoice => ("呼叫失败音", "the voice of a failed call"),
-        Voice::CallerVoice => ("主叫提示音", "the caller's prompt"),
-        Voice::CalleeVoice => ("被叫提示音", "the callee's prompt"),
-        Voice::HoldMusic => ("等待音乐", "music"),
-        Voice::LastMinute => ("最后一分钟提示音", "that a minute is left"),
+        Segment::Contents => ("内容", "the contents"),
+        Segment::FinishVoice => ("确认语音", "the closing prompt"),
+        Segment::Greeting => ("欢迎语", "the greeting"),
+        Segment::RingbackTone => ("回铃音", "the ringback tone"),
+        Segment::RingbackVoice => ("定制回铃音", "the ringback voice"),
+        Segment::BusyTone => ("忙音", "the busy tone"),
+        Segment::FailVoice => ("呼叫失败音", "the voice of a failed call"),
+        Segment::CallerVoice => ("主叫提示音", "the caller's prompt"),
+        Segment::CalleeVoice => ("被叫提示音", "the callee's prompt"),
+        Segment::HoldMusic => ("等待音乐", "music"),
+        Segment::LastMinute => ("最后一分钟提示音", "that a minute is left"),
     }
 }
 

@@ -8,9 +8,10 @@ use yunling_app::auth::Operator;
 use yunling_app::config::documents;
 use yunling_app::conversations;
 use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
-use yunling_app::ports::{ConversationPhase, LiveConversation, LiveLeg};
+use yunling_app::ports::{ConversationPhase, ConversationState, LiveLeg};
 use yunling_app::provisioning::apply::{Options, apply};
 use yunling_domain::call_cause::CallCause;
+use yunling_domain::conversation::Summary;
 use yunling_domain::conversation::{ByeType, CallStatus, EndedBy, Ending, Party};
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Fault};
@@ -83,7 +84,7 @@ pub(super) async fn connected(
     world: &World,
     talks: &FakeConversations,
     sid: &str,
-) -> LiveConversation {
+) -> ConversationState {
     let click = click(world, sid).await;
     let at = click.created_at;
     let leg = |party, call: &str, number: &str| LiveLeg {
@@ -99,7 +100,7 @@ pub(super) async fn connected(
         outcome: None,
     };
     let event = |seq, party, body| ConversationEvent { seq, at, party, body };
-    let state = LiveConversation {
+    let state = ConversationState {
         conversation: click.conversation.clone(),
         request: click.request.clone(),
         application: click.application.clone(),
@@ -129,7 +130,15 @@ pub(super) async fn connected(
 pub(super) async fn finished(world: &World, sid: &str) {
     let click = click(world, sid).await;
     let at = click.created_at;
+    let attempt = yunling_store::attempts::of_call(
+        world.app.store().reader(),
+        &click.account,
+        &click.caller_call,
+    );
+    let attempt = attempt.await.unwrap().unwrap();
     let leg = |party, call: CallId, number: &str, shown: &str| LegRecord {
+        role: conversations::finish::role_of(&attempt.queued, party),
+        attempts: 1,
         party,
         call,
         number: number.to_owned(),
@@ -148,12 +157,11 @@ pub(super) async fn finished(world: &World, sid: &str) {
         rule: None,
     };
     let facts = ConversationFacts {
-        account: AccountId::new(ACCOUNT),
-        application: ApplicationId::new(APPID),
-        conversation: click.conversation.clone(),
-        request: click.request.clone(),
-        ending: Ending { bye_type: ByeType::CalleeHungUp, by: EndedBy::Callee },
-        hangup_reason: "hung_up",
+        attempt: attempt.clone(),
+        summary: Summary::ClickToCall {
+            ending: Ending { bye_type: ByeType::CalleeHungUp, by: EndedBy::Callee },
+            hangup_reason: "hung_up",
+        },
         bridged_at: Some(at.plus_ms(1_000)),
         legs: vec![
             leg(Party::CALLER, click.caller_call.clone(), "+8613800100001", "13800100001"),
@@ -162,7 +170,6 @@ pub(super) async fn finished(world: &World, sid: &str) {
         recording: None,
         is_masked: click.masked,
         seq: 8,
-        traceparent: None,
     };
     assert!(conversations::finish(&world.app, &facts, &[]).await.unwrap());
 }

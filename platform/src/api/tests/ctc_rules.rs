@@ -2,7 +2,7 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::ports::{Busy, NotAdded};
+use yunling_app::ports::{Busy, CommandError};
 use yunling_app::requests::click_spec::ClickSpec;
 use yunling_domain::conversation::{AddRefusal, Record, Ringback};
 use yunling_domain::error_code::NO_TRUNK;
@@ -94,7 +94,7 @@ async fn at_a_limit_a_click_is_refused_at_once_and_nothing_is_stored() {
         (Busy::Limit("account".into()), "21001", true),
         (Busy::Limit("carrier-a".into()), "21004", true),
         (Busy::TrunksDown, "30001", false),
-        (Busy::Refused { code: NO_TRUNK, rule: "trunk_configured" }, "20006", false),
+        (Busy::Refused { code: NO_TRUNK }, "20006", false),
     ];
     for (busy, code, retry) in cases {
         *talks.busy.lock() = Some(busy);
@@ -171,11 +171,11 @@ async fn cancel_call_is_idempotent_and_add_call_has_a_code_for_each_refusal() {
         assert_eq!(added, Some(expected), "{record}");
     }
     let cases = [
-        (NotAdded::Unknown, "22001", "not bridged"),
-        (NotAdded::Refused(AddRefusal::NotBridged), "22001", "not bridged"),
-        (NotAdded::Refused(AddRefusal::AlreadyThree), "22002", "already three"),
-        (NotAdded::Refused(AddRefusal::Ended), "22003", "conversation ended"),
-        (NotAdded::Busy(Busy::Limit("account".into())), "21001", "account at limit"),
+        (CommandError::Unknown, "22001", "not bridged"),
+        (CommandError::Refused(AddRefusal::NotBridged), "22001", "not bridged"),
+        (CommandError::Refused(AddRefusal::AlreadyThree), "22002", "already three"),
+        (CommandError::Refused(AddRefusal::Ended), "22003", "conversation ended"),
+        (CommandError::Busy(Busy::Limit("account".into())), "21001", "account at limit"),
     ];
     for (refusal, code, said) in cases {
         *talks.not_added.lock() = Some(refusal);

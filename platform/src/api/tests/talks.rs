@@ -5,7 +5,10 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use yunling_app::conversations::live::LiveStory;
-use yunling_app::ports::{Busy, ConversationPhase, Conversations, LiveConversation, NotAdded};
+use yunling_app::ports::{
+    Busy, Command, CommandError, ConversationPhase, ConversationState, Conversations, Reply,
+    Replying,
+};
 use yunling_app::requests::click_spec::{AdditionSpec, Side};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
 
@@ -20,8 +23,8 @@ pub(crate) struct FakeConversations {
     pub(crate) released: Mutex<Vec<String>>,
     pub(crate) cancelled: Mutex<Vec<String>>,
     pub(crate) added: Mutex<Vec<AdditionSpec>>,
-    pub(crate) not_added: Mutex<Option<NotAdded>>,
-    pub(crate) states: Mutex<Vec<(String, LiveConversation)>>,
+    pub(crate) not_added: Mutex<Option<CommandError>>,
+    pub(crate) states: Mutex<Vec<(String, ConversationState)>>,
     /// Of those in `states`, for as long as they run.
     pub(crate) stories: Mutex<Vec<LiveStory>>,
 }
@@ -57,22 +60,22 @@ impl Conversations for FakeConversations {
         self.released.lock().push(conversation.to_string());
     }
 
-    fn cancel(&self, _: &AccountId, conversation: &ConversationId) {
-        self.cancelled.lock().push(conversation.to_string());
-    }
-
-    fn add<'a>(
+    fn send<'a>(
         &'a self,
         _: &'a AccountId,
-        _: &'a ConversationId,
-        addition: AdditionSpec,
-    ) -> Pin<Box<dyn Future<Output = Result<CallId, NotAdded>> + Send + 'a>> {
+        conversation: &'a ConversationId,
+        command: Command,
+    ) -> Replying<'a> {
         Box::pin(async move {
+            let Command::AddParty(addition) = command else {
+                self.cancelled.lock().push(conversation.to_string());
+                return Ok(Reply::default());
+            };
             if let Some(refusal) = self.not_added.lock().clone() {
                 return Err(refusal);
             }
-            self.added.lock().push(addition);
-            Ok(CallId::new("CA3"))
+            self.added.lock().push(*addition);
+            Ok(Reply { call: Some(CallId::new("CA3")) })
         })
     }
 
@@ -80,7 +83,7 @@ impl Conversations for FakeConversations {
         &self,
         account: &AccountId,
         conversation: &ConversationId,
-    ) -> Option<LiveConversation> {
+    ) -> Option<ConversationState> {
         let states = self.states.lock();
         let mut own = states.iter().filter(|(owner, _)| owner == account.as_str());
         own.find(|(_, state)| state.conversation == *conversation).map(|(_, state)| state.clone())

@@ -16,7 +16,7 @@ use yunling_app::auth::Operator;
 use yunling_app::config::documents;
 use yunling_app::config::settings::Settings;
 use yunling_app::conversations;
-use yunling_app::conversations::finish_call::AttemptFacts;
+use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
 use yunling_app::conversations::sip_trace::Opening;
 use yunling_app::ports::Clock;
 use yunling_app::provisioning::apply::{Options, apply};
@@ -24,8 +24,8 @@ use yunling_app::secrets::Keyring;
 use yunling_app::{App, Parts};
 use yunling_assets::Packs;
 use yunling_domain::call_cause::CallCause;
+use yunling_domain::conversation::{Party, Summary};
 use yunling_domain::event::{ConversationEvent, EventBody};
-use yunling_domain::notice::Outcome;
 use yunling_domain::sip_trace::{Direction, SipMessage, Transport};
 use yunling_domain::trunk_health::TrunkFact;
 use yunling_domain::{AccountId, CallId, Fault, Micros};
@@ -324,31 +324,20 @@ impl World {
     /// The same with another story.
     pub(crate) async fn finish_as(&self, attempt: Attempt, story: &[ConversationEvent]) {
         let start = attempt.queued.created_at;
-        let facts = AttemptFacts {
-            attempt,
-            started_at: start,
+        let leg = LegRecord {
+            attempts: 1,
             ring_at: Some(start.plus_ms(1_000)),
             answered_at: Some(start.plus_ms(5_000)),
             ended_at: start.plus_ms(20_000),
             trunk: Some("carrier-a".into()),
-            from_number: Some("+861080001001".to_owned()),
-            rule: None,
+            line: "+861080001001".to_owned(),
             figures: Some(json!({ "jitter_ms": 1 })),
-            traceparent: None,
-        };
-        let outcome = Outcome {
-            answered: true,
-            crossed_answer: false,
-            result: 0,
-            reason: None,
-            input_key: Some('1'),
             cause: CallCause::Completed,
-            fault: Fault::Nobody,
-            termination: None,
-            attempts: 1,
-            plays: 1,
+            ..LegRecord::undialled(&attempt.queued, Party::FIRST, start, Fault::Nobody)
         };
-        assert!(conversations::finish_call(&self.app, facts, &outcome, story).await.unwrap());
+        let facts =
+            ConversationFacts::new(attempt, Summary::Notice { input_key: Some('1') }, vec![leg]);
+        assert!(conversations::finish(&self.app, &facts, story).await.unwrap());
     }
 
     /// Mints an API key with these scopes. Gives its id and the key.

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use yunling_app::ports::Conversations;
+use yunling_app::ports::{Command, Conversations};
 use yunling_store::attempts::platform_side::to_end;
 
 use crate::calls::context::CallContext;
@@ -23,7 +23,8 @@ pub(crate) async fn watch(context: &CallContext) {
         match to_end(context.app.store().reader(), context.node).await {
             Ok(marked) => {
                 for (account, conversation) in marked {
-                    context.conversations.cancel(&account, &conversation);
+                    let _ =
+                        context.conversations.send(&account, &conversation, Command::Cancel).await;
                 }
             }
             Err(error) => {

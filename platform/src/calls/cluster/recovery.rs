@@ -18,9 +18,8 @@ use yunling_switch_contract::{Command, DialogState, EventKind, LegId, Orphan, Ow
 use crate::calls::context::CallContext;
 use crate::calls::dispatch::admission::Permit;
 use crate::calls::engine::map;
+use crate::calls::runtime::Reaped;
 use crate::calls::runtime::anchor::Anchor;
-use crate::calls::runtime::supervision;
-use crate::calls::runtime::supervision::Reaped;
 use crate::calls::trunks::trunk;
 use crate::calls::{runtime, sip_trace};
 
@@ -176,7 +175,7 @@ pub(crate) async fn end_all(context: &CallContext, interrupted: Vec<Interrupted>
                 cause = tracing::field::Empty,
                 fault = tracing::field::Empty,
             );
-            supervision::join_trace(context, first, &span).await;
+            runtime::join_trace(context, first, &span).await;
             recover_one(context, legs).instrument(span).await;
         })
         .await;
@@ -184,16 +183,9 @@ pub(crate) async fn end_all(context: &CallContext, interrupted: Vec<Interrupted>
 
 async fn recover_one(context: &CallContext, legs: Vec<(Attempt, Permit)>) {
     let (mut legs, permits): (Vec<_>, Vec<_>) = legs.into_iter().unzip();
-    let mut told = reap(context, &legs).await;
+    let told = reap(context, &legs).await;
     drop(permits);
-    let first = legs.swap_remove(0);
-    match first.queued.lane {
-        AttemptLane::Talk => runtime::interrupted(context, first, told).await,
-        AttemptLane::Captcha | AttemptLane::Notice | AttemptLane::Batch => {
-            let reaped = told.pop().and_then(|(_, reaped)| reaped);
-            supervision::interrupted(context, first, reaped, None).await;
-        }
-    }
+    runtime::interrupted(context, legs.swap_remove(0), &told).await;
 }
 
 /// Ends the orphans of one conversation at the carrier; gives what the carrier said of each. Those

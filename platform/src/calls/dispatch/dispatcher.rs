@@ -30,7 +30,6 @@ use crate::calls::context::CallContext;
 use crate::calls::runtime;
 use crate::calls::runtime::Undialled;
 use crate::calls::runtime::event_log::EventLog;
-use crate::calls::runtime::supervision;
 
 /// Rows claimed at a time.
 const CLAIM: usize = 64;
@@ -284,7 +283,7 @@ impl Dispatcher {
                 continue;
             }
             if row.attempt.queued.lane == AttemptLane::Talk {
-                self.start_talk(row, &directory, now);
+                self.start_click_to_call(row, &directory, now);
                 continue;
             }
             if row.until.is_some_and(|until| until > now) {
@@ -327,13 +326,17 @@ impl Dispatcher {
             match verdict {
                 Verdict::Pass(passed) => {
                     self.waiting.served(&row.attempt.queued.account);
-                    self.start(row, *passed, now);
+                    self.start(row, passed);
                 }
                 Verdict::Wait(limit) => {
                     if row.waited_for.as_ref().is_none_or(|before| before.limit() != limit.limit())
                     {
                         tracing::debug!(conversation = %row.attempt.queued.conversation_id, limit = limit.limit(), "waits for a line");
-                        row.log.emit(now, EventBody::Queued { limit: limit.limit().to_owned() });
+                        row.log.emit(
+                            now,
+                            None,
+                            EventBody::Queued { limit: limit.limit().to_owned() },
+                        );
                     }
                     row.until = limit.until;
                     row.waited_for = Some(limit.clone());
@@ -382,35 +385,30 @@ impl Dispatcher {
         EventLog::of(&attempt.queued, self.context.app.clone())
     }
 
-    fn start(&self, row: Waiter, passed: Passed, now: Micros) {
-        let Waiter { attempt, log, .. } = row;
-        log.emit(
-            now,
-            EventBody::GateDecided {
-                rule: passed.rule.name().to_owned(),
-                allowed: true,
-                from: Some(passed.from.clone()),
-                trunks: passed.trunks.iter().map(|trunk| trunk.name.to_string()).collect(),
-                route: passed.route.as_ref().map(ToString::to_string),
-            },
-        );
-        self.running.spawn(supervision::supervise(Arc::clone(&self.context), attempt, passed, log));
+    fn start(&self, row: Waiter, passed: Box<Passed>) {
+        let registration = self.context.conversations.begin(&row.attempt.queued, &row.log);
+        self.running.spawn(runtime::supervise(
+            Arc::clone(&self.context),
+            row.attempt,
+            passed,
+            registration,
+        ));
     }
 
     /// Starts a click's conversation with the line that was reserved for it. It waits for none: at a
     /// limit it is ended at once (RESOLUTIONS, at its limit).
-    fn start_talk(&self, row: Waiter, directory: &Directory, now: Micros) {
+    fn start_click_to_call(&self, row: Waiter, directory: &Directory, now: Micros) {
         let Waiter { attempt, log, .. } = row;
         if attempt.cancelled_at.is_some() {
             return self.end_cancelled(attempt, log);
         }
-        let mut begun = self.context.conversations.begin(&attempt.queued, &log);
-        let held = begun.permit.take();
+        let mut registration = self.context.conversations.begin(&attempt.queued, &log);
+        let held = registration.permit.take();
         let wanted = Wanted { held, ..Wanted::by_row(&attempt.queued) };
         let (rule, fault) = match self.context.gate.ask(directory, wanted, now) {
             Verdict::Pass(passed) => {
                 let context = Arc::clone(&self.context);
-                let run = runtime::supervise(context, attempt, *passed, log, begun);
+                let run = runtime::supervise(context, attempt, passed, registration);
                 self.running.spawn(run);
                 return;
             }
@@ -419,9 +417,7 @@ impl Dispatcher {
             Verdict::Defer { rule, .. } => (rule.name().to_owned(), Fault::Client),
         };
         tracing::info!(conversation = %attempt.queued.conversation_id, rule, "a click was refused when it was due");
-        let context = Arc::clone(&self.context);
-        let why = Undialled::Refused(rule, fault);
-        self.running.spawn(runtime::never_dialled(context, attempt, log, why));
+        self.drop_row(attempt, log, &rule, fault);
     }
 
     /// Ends a click that was cancelled before anybody was dialled.
@@ -431,14 +427,10 @@ impl Dispatcher {
     }
 
     /// Ends a row that no call is made for.
-    fn drop_row(&self, attempt: Attempt, log: EventLog, rule: &'static str, fault: Fault) {
+    fn drop_row(&self, attempt: Attempt, log: EventLog, rule: &str, fault: Fault) {
         let context = Arc::clone(&self.context);
-        if attempt.queued.lane == AttemptLane::Talk {
-            let why = Undialled::Refused(rule.to_owned(), fault);
-            self.running.spawn(runtime::never_dialled(context, attempt, log, why));
-            return;
-        }
-        self.running.spawn(supervision::never_dialled(context, attempt, log, rule, fault));
+        let why = Undialled::Refused(rule.to_owned(), fault);
+        self.running.spawn(runtime::never_dialled(context, attempt, log, why));
     }
 
     /// Waits for nothing any more whose lease may have run out, because the node or the database was away:

@@ -107,7 +107,7 @@ impl Gate {
             routes: directory.routes(),
             trunks_down: &closed,
             // Asked when the call is about to begin: rows wait here, and the list grows
-            // (`supervision`).
+            // (`runtime::program`).
             callee: CalleeFacts::default(),
         };
         match policy::decide(&facts, now) {

@@ -8,7 +8,7 @@ use yunling_store::{Lane, StoreError};
 
 use crate::calls::context::CallContext;
 use crate::calls::runtime;
-use crate::calls::runtime::supervision::{Reaped, interrupted};
+use crate::calls::runtime::{Reaped, interrupted};
 
 /// How long a row that could not be dialled for the database's sake is left alone.
 const NOT_STARTED_PAUSE_MS: i64 = 500;
@@ -37,14 +37,12 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
         match is_held {
             Ok(false) => return,
             // It was marked as invited though that was reported as failed: it is never dialled now.
-            Ok(true) if attempt.queued.lane == AttemptLane::Talk => {
-                return runtime::interrupted(context, attempt, Vec::new()).await;
-            }
             Ok(true) => {
                 // No INVITE has left, unless an earlier try put it back and it was claimed anew.
                 let termination = Termination::new(EndKind::NoRoom);
                 let never_left = (!in_doubt).then_some(Reaped { was_up: false, termination });
-                return interrupted(context, attempt, never_left, None).await;
+                let reaped = [(attempt.queued.call_id.clone(), never_left)];
+                return interrupted(context, attempt, &reaped).await;
             }
             Err(error) => {
                 in_doubt = true;

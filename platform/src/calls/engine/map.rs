@@ -1,45 +1,12 @@
 //! The one place where the engine's words become the domain's, and back. Every `match` is
 //! exhaustive: a new event or command of the engine fails to compile here until it has a meaning.
 
-use yunling_domain::conversation::LegInput;
-use yunling_domain::notice::{HangUpWhy, Input};
+use yunling_domain::conversation::{HangUpWhy, LegInput, PlayEnd};
 use yunling_domain::termination::{EndKind, Termination};
 use yunling_domain::trunk_health::TrunkFact;
 use yunling_switch_contract as engine;
 
-/// What an engine event of a notice's leg means to the machine; nothing for a recovery's.
-pub(crate) fn input(kind: &engine::EventKind) -> Option<Input> {
-    Some(match kind {
-        engine::EventKind::Trying => Input::Trying,
-        engine::EventKind::Ringing { code, early_media } => {
-            Input::Ringing { code: *code, early_media: *early_media }
-        }
-        engine::EventKind::Answered { .. } => Input::Answered,
-        engine::EventKind::Key { key, source: _ } => Input::Key(*key),
-        engine::EventKind::PlayMark { play, mark } => {
-            Input::MarkReached { play: play.0, mark: *mark }
-        }
-        engine::EventKind::PlayFinished { play, end } => Input::PlayFinished {
-            play: play.0,
-            completed: match end {
-                engine::PlayEnd::Completed => true,
-                engine::PlayEnd::Cut | engine::PlayEnd::LegEnded | engine::PlayEnd::Refused => {
-                    false
-                }
-            },
-        },
-        engine::EventKind::Ended { termination: ended, figures: _ } => {
-            Input::LegEnded(termination(ended))
-        }
-        // A notice connects nobody and records nobody; its legs end by themselves.
-        engine::EventKind::EarlyAudio
-        | engine::EventKind::MediaLost { .. }
-        | engine::EventKind::Recorded { .. }
-        | engine::EventKind::Reaped { .. } => return None,
-    })
-}
-
-/// What an engine event of a click-to-call leg means to the machine.
+/// What an engine event of a leg means to the machine.
 pub(crate) fn leg_input(kind: &engine::EventKind) -> Option<LegInput> {
     Some(match kind {
         engine::EventKind::Trying => LegInput::Trying,
@@ -48,22 +15,21 @@ pub(crate) fn leg_input(kind: &engine::EventKind) -> Option<LegInput> {
         }
         engine::EventKind::EarlyAudio => LegInput::EarlyAudio,
         engine::EventKind::Answered { .. } => LegInput::Answered,
-        engine::EventKind::PlayFinished { play, end } => match end {
-            engine::PlayEnd::Completed | engine::PlayEnd::Refused => {
-                LegInput::PlayFinished { play: play.0 }
-            }
-            // Whoever has left has not heard it to its end: its own end follows.
-            engine::PlayEnd::Cut | engine::PlayEnd::LegEnded => return None,
-        },
-        engine::EventKind::MediaLost { .. } => LegInput::MediaLost,
+        engine::EventKind::PlayFinished { play, end } => {
+            let end = match end {
+                engine::PlayEnd::Completed => PlayEnd::Completed,
+                engine::PlayEnd::Refused => PlayEnd::Refused,
+                engine::PlayEnd::Cut | engine::PlayEnd::LegEnded => PlayEnd::Cut,
+            };
+            LegInput::PlayFinished { play: play.0, end }
+        }
+        engine::EventKind::PlayMark { play, mark } => LegInput::Mark { play: play.0, mark: *mark },
+        engine::EventKind::Key { key, source: _ } => LegInput::Dtmf(*key),
+        engine::EventKind::MediaLost { silent_ms } => LegInput::MediaLost { silent_ms: *silent_ms },
         engine::EventKind::Ended { termination: ended, figures: _ } => {
             LegInput::Ended(termination(ended))
         }
-        // Keys go from phone to phone; a recording is the conversation's, not a leg's.
-        engine::EventKind::Key { .. }
-        | engine::EventKind::PlayMark { .. }
-        | engine::EventKind::Recorded { .. }
-        | engine::EventKind::Reaped { .. } => return None,
+        engine::EventKind::Recorded { .. } | engine::EventKind::Reaped { .. } => return None,
     })
 }
 

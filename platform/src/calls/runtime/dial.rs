@@ -1,303 +1,204 @@
-//! How a leg gets a line and goes out: the gate is asked for every one of them, the permits of the
-//! account and the trunk are taken in the same step, and that it leaves is committed first.
+//! Dials a leg: policy gate, a channel on the trunk, the commit that it is invited, then the INVITE.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use yunling_app::trace_context;
-use yunling_domain::conversation::{Input, LegInput, LegOutcome, Party};
+use yunling_domain::conversation::{Input, LegInput, Party};
 use yunling_domain::event::EventBody;
+use yunling_domain::policy::Rule;
 use yunling_domain::{EndKind, Fault, Micros, Termination};
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::AttemptLane;
 use yunling_switch_contract::{Command, Dial};
 
-use super::leg::{Leg, Place, Way};
-use super::leg_writer::LegWriter;
-use super::registry::rule_of;
-use super::task::{Alarm, Talk};
-use crate::calls::dispatch::admission::{Full, Share};
+use super::leg::{Place, TrunkRoute};
+use super::leg_writer::NotInvited;
+use super::program::NotStarted;
+use super::task::{Alarm, Task};
+use crate::calls::dispatch::admission::WaitsFor;
 use crate::calls::dispatch::gate::{Passed, Verdict, Wanted};
-use crate::calls::runtime;
 use crate::calls::trunks::trunk;
 
-/// How long a leg may wait for a limit of calls a second, and for a line of the next trunk: somebody
-/// listens meanwhile.
-const PATIENCE: Duration = Duration::from_secs(2);
-/// How often a leg that waits for its next trunk looks for a free line.
-const LOOK_MS: u32 = 50;
+/// How long a leg may wait for a channel while a person is on the phone.
+const LIVE_WAIT_S: u32 = 2;
+/// How often a leg polls its next trunk for a free channel.
+const POLL_MS: u32 = 50;
 
-/// What came of looking for a line.
-enum Found {
-    Line,
-    /// Not yet: look again after so long.
-    Later(u32),
-    /// Not at all.
-    No(Termination),
+enum Channel {
+    Taken,
+    RetryIn(u32),
+    Failed(EndKind, String),
 }
 
-/// What came of a dial.
-pub(super) enum Dialled {
-    /// The machine hears of it by itself.
-    GoOn,
-    /// The conversation's row could not be marked as invited, and nothing has left: it is claimed
-    /// again later.
-    NotStarted,
-}
-
-fn unreachable(text: &str) -> Termination {
-    Termination { text: text.to_owned(), ..Termination::new(EndKind::Unreachable) }
-}
-
-fn no_room(text: &str) -> Termination {
-    Termination { text: text.to_owned(), ..Termination::new(EndKind::NoRoom) }
-}
-
-impl Talk<'_> {
-    /// The machine wants a party called.
-    pub(super) async fn dial(&mut self, at: Micros, party: Party, attempt: u8) -> Dialled {
+impl Task<'_> {
+    pub(super) async fn dial(
+        &mut self,
+        at: Micros,
+        party: Party,
+        attempt: u8,
+    ) -> Result<(), NotStarted> {
+        let longest = &self.context.app.settings().calls.queue_max_wait;
+        let wait_s = match self.row.queued.lane {
+            AttemptLane::Talk => LIVE_WAIT_S,
+            AttemptLane::Captcha => longest.captchas_s,
+            AttemptLane::Notice | AttemptLane::Batch => longest.notices_s,
+        };
         let leg = self.leg_mut(party);
-        leg.attempt = attempt;
-        leg.place = Place::Here;
-        leg.patient_until = Instant::now() + PATIENCE;
-        self.look(at, party).await
+        (leg.attempt, leg.place) = (attempt, Place::Here);
+        leg.deadline = Instant::now() + Duration::from_secs(wait_s.into());
+        self.try_dial(at, party).await
     }
 
-    /// Looks for a line, and dials where there is one.
-    pub(super) async fn look(&mut self, at: Micros, party: Party) -> Dialled {
-        let found = match self.leg(party).attempt {
-            0 => self.first_line(at, party),
-            _ => self.next_line(at, party),
-        };
-        match found {
-            Found::Line => self.invite(at, party).await,
-            Found::Later(ms) => {
+    /// Dials if a channel is free. Waiting is a timer, so that the task keeps serving other legs.
+    pub(super) async fn try_dial(&mut self, at: Micros, party: Party) -> Result<(), NotStarted> {
+        let is_first = self.leg(party).attempt == 0;
+        match if is_first { self.ask_gate(at, party) } else { self.fail_over(at, party) } {
+            Channel::Taken => self.invite(at, party).await?,
+            Channel::RetryIn(ms) => {
                 self.feed(at, Input::Leg(party, LegInput::Waits));
-                self.timers.arm(Alarm::Look(party), Instant::now(), ms);
-                Dialled::GoOn
+                self.timers.arm(Alarm::Channel(party), Instant::now(), ms);
             }
-            Found::No(termination) => {
-                self.ended(at, party, termination);
-                Dialled::GoOn
-            }
+            Channel::Failed(kind, text) => self.fail(at, party, kind, &text),
         }
+        Ok(())
     }
 
-    /// Asks the gate.
-    fn first_line(&mut self, at: Micros, party: Party) -> Found {
-        if let Some(passed) = self.leg_mut(party).ready.take() {
-            return self.pass(at, party, *passed);
-        }
-        let directory = self.context.app.directory();
-        let leg = self.leg(party);
-        let wanted = Wanted {
-            account: &self.queued.account,
-            application: &self.queued.application,
-            lane: AttemptLane::Talk,
-            to: &leg.side.number,
-            from: Some(&leg.side.line),
-            held: None,
-        };
-        match self.context.gate.ask(&directory, wanted, at) {
-            Verdict::Pass(passed) => self.pass(at, party, *passed),
-            Verdict::Wait(full) => match wait_ms(&full, at, leg.patient_until) {
-                Some(ms) => Found::Later(ms),
-                // Nobody waits for a line with a phone in the hand (RESOLUTIONS, at its limit).
-                None => self.refuse(at, party, rule_of(&full), full.expiry().1),
-            },
-            Verdict::Refuse { code, rule } => self.refuse(at, party, rule.to_owned(), code.fault),
-            Verdict::Defer { rule, .. } => {
-                self.refuse(at, party, rule.name().to_owned(), Fault::Client)
-            }
-        }
-    }
-
-    /// The gate let a leg pass.
-    fn pass(&mut self, at: Micros, party: Party, passed: Passed) -> Found {
-        let Passed { application: _, trunks, permit, to, from, rule, route } = passed;
-        self.emit(
-            at,
-            Some(party),
-            EventBody::GateDecided {
-                rule: rule.name().to_owned(),
-                allowed: true,
-                from: Some(from.clone()),
-                trunks: trunks.iter().map(|trunk| trunk.name.to_string()).collect(),
-                route: route.as_ref().map(ToString::to_string),
-            },
-        );
-        self.feed(at, Input::Leg(party, LegInput::Routed { trunks: trunks.len() }));
-        let (store, node) = (self.context.app.store().clone(), self.context.node);
-        let shown = from.stored();
-        let facts = match party {
-            Party::CALLER => LegWriter::new(store, node, &self.row, shown),
-            _ => {
-                let rule = Some(rule.name().to_owned());
-                let new = self.row_of(at, self.leg(party), shown.clone(), rule);
-                LegWriter::of_new(store, node, new, shown)
+    fn ask_gate(&mut self, at: Micros, party: Party) -> Channel {
+        let leg = &mut self.legs[usize::from(party.0)];
+        let verdict = match leg.passed.take() {
+            Some(passed) => Verdict::Pass(passed),
+            None => {
+                self.context.gate.ask(&self.context.app.directory(), Wanted::by_row(&leg.row), at)
             }
         };
-        let leg = self.leg_mut(party);
-        leg.facts = Some(facts);
-        leg.rule = Some(rule.name().to_owned());
-        leg.way = Some(Way { trunks, trunk: 0, to, from, permit: Some(permit) });
-        Found::Line
-    }
-
-    /// The row of a leg that joins the conversation.
-    fn row_of(&self, at: Micros, leg: &Leg, line: String, rule: Option<String>) -> NewAttempt {
-        NewAttempt {
-            call_id: leg.call.clone(),
-            lane: AttemptLane::Talk,
-            to_number: leg.side.number.clone(),
-            to_shown: leg.side.shown.clone(),
-            from_number: Some(line),
-            due_at: at,
-            deadline_at: at,
-            rule,
-            created_at: at,
-            ..self.queued.clone()
-        }
-    }
-
-    /// A leg that ends without having gone out gets its row then, before its end is told: a crash
-    /// finds whatever was told of.
-    pub(super) async fn keep_undialled(&self, party: Party, outcome: &LegOutcome) {
-        let leg = self.leg(party);
-        if party == Party::CALLER || leg.facts.as_ref().is_some_and(LegWriter::is_stored) {
-            return;
-        }
-        let (rule, fault) = match &leg.refusal {
-            Some((rule, fault)) => (Some(rule.clone()), *fault),
-            None => (leg.rule.clone(), outcome.fault),
+        let is_soon =
+            |ms: &u32| Instant::now() + Duration::from_millis((*ms).into()) <= leg.deadline;
+        let (rule, fault) = match verdict {
+            Verdict::Pass(passed) => return self.pass(at, party, *passed),
+            // Only a rate limit is waited for (RESOLUTIONS, at its limit).
+            Verdict::Wait(full) => {
+                match (ms_until(full.until, at).filter(is_soon), &full.waits_for) {
+                    (Some(ms), _) => return Channel::RetryIn(ms),
+                    (None, WaitsFor::Line(limit)) => (limit.clone(), full.expiry().1),
+                    (None, WaitsFor::Trunks) => {
+                        (Rule::TrunksDown.name().to_owned(), full.expiry().1)
+                    }
+                }
+            }
+            Verdict::Refuse { code, rule } => (rule.to_owned(), code.fault),
+            Verdict::Defer { rule, .. } => (rule.name().to_owned(), Fault::Client),
         };
-        let row = self.row_of(outcome.started_at, leg, leg.line(), rule);
-        let outcome = LegOutcome { fault, ..outcome.clone() };
-        let kept = runtime::leg_writer::undialled(self.context.app.store(), row, &outcome).await;
-        if let Err(error) = kept {
-            tracing::warn!(%error, %party, "a leg that was not dialled is not stored before its conversation's end");
-        }
-    }
-
-    fn refuse(&mut self, at: Micros, party: Party, rule: String, fault: Fault) -> Found {
         tracing::info!(%party, rule, "a leg was refused by the gate or a limit");
-        self.emit(
-            at,
-            Some(party),
-            EventBody::GateDecided {
-                rule: rule.clone(),
-                allowed: false,
-                from: None,
-                trunks: Vec::new(),
-                route: None,
-            },
-        );
-        let text = rule.clone();
-        self.leg_mut(party).refusal = Some((rule, fault));
-        Found::No(Termination { text, ..Termination::new(EndKind::Refused) })
+        (leg.row.rule, leg.refused) = (Some(rule.clone()), Some(fault));
+        self.live.log.refused(at, party, rule.clone());
+        Channel::Failed(EndKind::Refused, rule)
     }
 
-    /// The share of the next trunk; that of the one before is given back.
-    fn next_line(&mut self, at: Micros, party: Party) -> Found {
-        let context = Arc::clone(&self.context);
-        let leg = self.leg_mut(party);
-        let patient_until = leg.patient_until;
-        let next = usize::from(leg.attempt);
-        let Some(way) = leg.way.as_mut().filter(|way| next < way.trunks.len()) else {
-            return Found::No(unreachable("there is no further trunk"));
+    fn pass(&mut self, at: Micros, party: Party, passed: Passed) -> Channel {
+        let Passed { application: _, trunks, permit, to, from, rule, route } = passed;
+        let decided = EventBody::GateDecided {
+            rule: rule.name().to_owned(),
+            allowed: true,
+            from: Some(from.clone()),
+            trunks: trunks.iter().map(|trunk| trunk.name.to_string()).collect(),
+            route: route.as_ref().map(ToString::to_string),
         };
-        let trunk = Arc::clone(&way.trunks[next]);
+        self.emit(at, Some(party), decided);
+        self.feed(at, Input::Leg(party, LegInput::Routed { trunks: trunks.len() }));
+        let leg = self.leg_mut(party);
+        leg.row.from_number = Some(from.stored());
+        leg.row.rule.get_or_insert_with(|| rule.name().to_owned());
+        leg.route = Some(TrunkRoute { trunks, current: 0, to, from });
+        leg.permit = Some(permit);
+        Channel::Taken
+    }
+
+    /// Releases the channel on the failed trunk, and takes one on the next.
+    fn fail_over(&mut self, at: Micros, party: Party) -> Channel {
+        let unreachable = |text: &str| Channel::Failed(EndKind::Unreachable, text.to_owned());
+        let (context, leg) = (self.context, self.leg_mut(party));
+        let next = usize::from(leg.attempt);
+        let route = leg.route.as_mut().filter(|route| next < route.trunks.len());
+        let (Some(route), Some(permit)) = (route, &mut leg.permit) else {
+            return unreachable("there is no further trunk");
+        };
+        let (failed, trunk) = (&route.trunks[route.current].name, &route.trunks[next]);
         if context.monitor.is_closed(&trunk.name) {
             context.monitor.passed_over(&trunk.name);
-            return Found::No(unreachable("the trunk is down or being drained"));
+            return unreachable("the trunk is down or being drained");
         }
-        let before = &way.trunks[way.trunk].name;
-        if let Some(permit) = &mut way.permit {
-            permit.leave_trunk(before);
-        }
-        match context.admission.take_trunk(&trunk, Share::Whole, at) {
-            Ok(share) => {
-                context.monitor.failed_over(before);
-                match &mut way.permit {
-                    Some(permit) => permit.join(share),
-                    None => way.permit = Some(share),
-                }
-                way.trunk = next;
-                Found::Line
+        permit.leave_trunk(failed);
+        match context.admission.take_trunk(trunk, context.gate.share(leg.row.lane), at) {
+            Ok(channel) => {
+                context.monitor.failed_over(failed);
+                permit.join(channel);
+                route.current = next;
+                Channel::Taken
             }
-            Err(full) if Instant::now() < patient_until => {
-                let until_ms =
-                    full.until.map_or(i64::from(LOOK_MS), |until| until.ms_since(at) + 1);
-                Found::Later(u32::try_from(until_ms.clamp(1, LOOK_MS.into())).unwrap_or(LOOK_MS))
+            Err(full) if Instant::now() < leg.deadline => {
+                Channel::RetryIn(ms_until(full.until, at).map_or(POLL_MS, |ms| ms.min(POLL_MS)))
             }
             Err(full) => {
                 tracing::info!(trunk = %trunk.name, limit = full.limit(), "the next trunk has no line free");
-                Found::No(unreachable("no line is free on this trunk"))
+                unreachable("no line is free on this trunk")
             }
         }
     }
 
-    /// Commits that the leg may leave, and only then lets it.
-    async fn invite(&mut self, at: Micros, party: Party) -> Dialled {
-        let attempt = self.leg(party).attempt;
-        let Some(chosen) = self.leg(party).trunk().cloned() else {
-            self.ended(at, party, no_room("a leg without a trunk"));
-            return Dialled::GoOn;
-        };
-        let marked = match &mut self.leg_mut(party).facts {
-            Some(facts) => facts.invited(at, &chosen.name, attempt).await,
-            None => Ok(()),
-        };
-        if let Err(error) = marked {
-            tracing::warn!(%error, %party, "a leg was not dialled: it could not be marked as invited");
-            if party == Party::CALLER && attempt == 0 {
-                return Dialled::NotStarted;
+    async fn invite(&mut self, at: Micros, party: Party) -> Result<(), NotStarted> {
+        let leg = &mut self.legs[usize::from(party.0)];
+        let route = leg.route.as_ref().expect("a leg with a channel has a route");
+        let (chosen, attempt) = (Arc::clone(&route.trunks[route.current]), leg.attempt);
+        match leg.writer.invited(at, &leg.row, &chosen.name, attempt).await {
+            Ok(()) => {}
+            Err(NotInvited::Capped) => {
+                return Err(NotStarted::Refused(Rule::CalleeCap.name(), Fault::Client));
             }
-            self.ended(at, party, no_room("the database did not take the leg"));
-            return Dialled::GoOn;
+            Err(NotInvited::Store(error)) => {
+                tracing::warn!(%error, leg = %leg.id, "failed to mark a leg as invited; it is not dialled");
+                if (party, attempt) == (Party::FIRST, 0) {
+                    return Err(NotStarted::Retry);
+                }
+                self.fail(at, party, EndKind::NoRoom, "failed to store the leg");
+                return Ok(());
+            }
         }
-        self.tell_initiated(party);
-        let owner = self.route.owner();
-        let leg = self.leg_mut(party);
+        if let Some(initiated) = leg.initiated.take() {
+            self.outbox.emit(initiated);
+        }
         if trace_context::is_on() {
             leg.span = tracing::info_span!("leg", call = %leg.id, trunk = %chosen.name, attempt, end = tracing::field::Empty);
         }
-        let Some(way) = &leg.way else { return Dialled::GoOn };
         let dial = Dial {
             leg: leg.id.clone(),
-            owner,
+            owner: self.route.owner(),
             attempt,
             peer: trunk::peer(&chosen),
-            to: trunk::number(&way.to, &chosen),
-            from: trunk::number(&way.from, &chosen),
+            to: trunk::number(&route.to, &chosen),
+            from: trunk::number(&route.from, &chosen),
             codecs: trunk::codecs(&chosen),
         };
-        let index = way.trunk;
         leg.place = Place::Engine;
-        if self.line.command(Command::Dial(Box::new(dial))).await {
+        // Taken first, so that no reply is stamped earlier.
+        let sent_at = self.anchor.now();
+        if self.engine.command(Command::Dial(Box::new(dial))).await {
             self.context.monitor.dialled(&chosen.name, at);
-            self.feed(self.anchor.now(), Input::Leg(party, LegInput::Sent));
-            self.emit(at, Some(party), EventBody::Dialling { attempt, trunk: index });
+            self.feed(sent_at, Input::Leg(party, LegInput::Sent));
         } else {
-            self.ended(at, party, no_room("the call engine is overloaded"));
+            self.fail(at, party, EndKind::NoRoom, "the call engine is overloaded");
         }
-        Dialled::GoOn
+        Ok(())
     }
 
-    /// A leg that the engine knows nothing of is over.
-    pub(super) fn ended(&mut self, at: Micros, party: Party, termination: Termination) {
-        self.timers.disarm(Alarm::Look(party));
-        let leg = self.leg_mut(party);
-        leg.place = Place::Over;
-        leg.termination = Some(termination.clone());
-        self.emit(at, Some(party), EventBody::Ended { termination: termination.clone() });
+    /// Ends a leg that is not in the engine.
+    pub(super) fn fail(&mut self, at: Micros, party: Party, kind: EndKind, text: &str) {
+        self.timers.disarm(Alarm::Channel(party));
+        self.leg_mut(party).place = Place::Over;
+        let termination = Termination { text: text.to_owned(), ..Termination::new(kind) };
         self.feed(at, Input::Leg(party, LegInput::Ended(termination)));
     }
 }
 
-/// How long to wait for a limit of calls a second; nothing where the limit says no time, or it is
-/// too far.
-fn wait_ms(full: &Full, at: Micros, patient_until: Instant) -> Option<u32> {
-    let ms = u64::try_from(full.until?.ms_since(at).max(0) + 1).ok()?;
-    let is_soon = Instant::now() + Duration::from_millis(ms) <= patient_until;
-    is_soon.then(|| u32::try_from(ms).unwrap_or(u32::MAX))
+fn ms_until(until: Option<Micros>, now: Micros) -> Option<u32> {
+    u32::try_from(until?.ms_since(now).max(0) + 1).ok()
 }

@@ -1,135 +1,151 @@
-//! What a conversation came to, once its last leg has ended.
+//! Ends a conversation. A normal end, a refusal, a panic and a crash all go through [`write`].
 
-use yunling_app::conversations;
+use std::time::Duration;
+
 use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
-use yunling_app::trace_context;
-use yunling_domain::call_cause::CallCause;
-use yunling_domain::conversation::{ByeType, EndedBy, Ending, LegOutcome, Outcome, Party};
-use yunling_domain::event::EventBody;
-use yunling_domain::notice::HangUpWhy;
-use yunling_domain::{EndKind, Fault, Micros, RecordingId};
+use yunling_app::{conversations, trace_context};
+use yunling_domain::conversation::{ByeType, EndedBy, Ending, HangUpWhy, Outcome, Party, Summary};
+use yunling_domain::{Fault, RecordingId};
+use yunling_store::attempts::{Attempt, AttemptLane};
 use yunling_switch_contract::MediaFigures;
 
-use super::leg::Leg;
-use super::supervision::{figures_json, until_written};
-use super::task::Talk;
+use super::event_log::EventLog;
+use super::interrupted;
+use super::task::Task;
 use crate::calls::context::CallContext;
+use crate::calls::sip_trace;
 
-/// Writes the record of a conversation, its story and its callbacks. Gives the recording that the
-/// engine has still to complete.
-pub(super) async fn finish(mut talk: Talk<'_>, outcome: Outcome) -> Option<RecordingId> {
-    talk.close_orders();
-    // What is still on its way to the writer is older than the end, so it goes first.
-    let closing = talk.context.closing.clone();
-    for facts in talk.legs.iter_mut().filter_map(|leg| leg.facts.as_mut()) {
-        closing.run_until_cancelled(facts.settle_all()).await;
-    }
-    let now = talk.anchor.now();
-    let ended_at = outcome.legs.iter().map(|leg| leg.ended_at).max().unwrap_or(now);
-    let Ending { bye_type, by } = outcome.ending;
-    let recording = talk.recording_facts().await;
-    talk.emit(ended_at, None, EventBody::TalkFinished { bye_type, by });
-    talk.status_outbox.finish().await;
-    let mut legs: Vec<LegRecord> =
-        outcome.legs.iter().map(|leg| record(talk.leg(leg.party), leg)).collect();
-    if legs.is_empty() {
-        // Cancelled before it began: the click was taken, so it has a record.
-        let reason = outcome.hangup_reason();
-        legs.push(undialled(talk.leg(Party::CALLER), now, Fault::Client, reason));
-    }
-    let facts = ConversationFacts {
-        account: talk.queued.account.clone(),
-        application: talk.queued.application.clone(),
-        conversation: talk.queued.conversation_id.clone(),
-        request: talk.queued.request_id.clone(),
-        ending: outcome.ending,
-        hangup_reason: outcome.hangup_reason(),
-        bridged_at: outcome.bridged_at,
-        legs,
-        recording,
-        is_masked: talk.spec.masked,
-        seq: talk.status_outbox.next_seq(),
-        traceparent: trace_context::current(),
-    };
-    close(&talk.context, &facts, &talk.log.events()).await;
-    talk.late
+/// Pauses between attempts to write the end. The last one repeats.
+const RETRY_MS: [u64; 6] = [50, 200, 500, 1_000, 2_000, 5_000];
+
+/// Why a row ends without a call.
+pub(crate) enum Undialled {
+    /// By this rule.
+    Refused(String, Fault),
+    Cancelled,
 }
 
-/// Writes what a conversation came to, however long the database is away.
-pub(super) async fn close(
-    context: &CallContext,
-    facts: &ConversationFacts,
-    log: &[yunling_domain::event::ConversationEvent],
-) {
-    let failed = |leg: &LegRecord| {
-        leg.cause == CallCause::Failed || matches!(leg.fault, Fault::Trunk | Fault::Platform)
+impl Task<'_> {
+    /// Ends a conversation whose legs have ended. Returns a recording that is still being written.
+    pub(super) async fn finish(&mut self, outcome: Outcome) -> Option<RecordingId> {
+        // A dropped command is answered as ended.
+        self.commands.close();
+        while self.commands.try_recv().is_ok() {}
+        for leg in &mut self.legs {
+            leg.passed = None;
+            // These writes are older than the end, so they go first.
+            self.context.closing.run_until_cancelled(leg.writer.settle_all()).await;
+        }
+        let recording = self.recording_facts().await;
+        self.outbox.finish().await;
+        if outcome.legs.is_empty() {
+            undialled(self.context, self.row.clone(), &self.live.log, Undialled::Cancelled).await;
+            return None;
+        }
+        let legs = self.legs.iter().zip(outcome.legs).map(|(leg, outcome)| {
+            let trunk = leg.trunk().map(|trunk| trunk.name.clone());
+            let figures =
+                (leg.figures != MediaFigures::default()).then(|| figures_json(&leg.figures));
+            LegRecord { figures, ..LegRecord::ended(&leg.row, &leg.with_fault(outcome), trunk) }
+        });
+        let facts = ConversationFacts {
+            bridged_at: outcome.bridged_at,
+            recording,
+            is_masked: self.live.view.lock().masked,
+            seq: self.outbox.next_seq(),
+            ..ConversationFacts::new(self.row.clone(), outcome.summary, legs.collect())
+        };
+        write(self.context, facts, &self.live.log).await;
+        self.late.take()
+    }
+}
+
+/// Ends a row without a call. It still gets a CDR, so that its `callid` can be looked up.
+pub(super) async fn undialled(context: &CallContext, row: Attempt, log: &EventLog, why: Undialled) {
+    let now = context.app.clock().now();
+    let mut leg = LegRecord::undialled(&row.queued, Party::FIRST, now, Fault::Client);
+    let by = match why {
+        Undialled::Refused(rule, fault) => {
+            log.refused(now, Party::FIRST, rule.clone());
+            (leg.rule, leg.fault) = (Some(rule), fault);
+            EndedBy::Platform
+        }
+        Undialled::Cancelled => {
+            (leg.rule, leg.hangup_reason) = (None, HangUpWhy::Requested.name());
+            EndedBy::Api
+        }
+    };
+    let Some(seq) = interrupted::complete_status(context, &row, &leg).await else { return };
+    let legs = vec![leg];
+    let summary = summary_of_rows(&row, &legs, by, legs[0].hangup_reason);
+    write(context, ConversationFacts { seq, ..ConversationFacts::new(row, summary, legs) }, log)
+        .await;
+}
+
+/// The result of a program that did not run to its end (RESOLUTIONS, byeType).
+pub(super) fn summary_of_rows(
+    row: &Attempt,
+    legs: &[LegRecord],
+    by: EndedBy,
+    hangup_reason: &'static str,
+) -> Summary {
+    let answered = legs.iter().take_while(|leg| leg.answered_at.is_some()).count();
+    if row.queued.lane != AttemptLane::Talk {
+        return Summary::Notice { input_key: row.input_key.filter(|_| answered > 0) };
+    }
+    let bye_type = match answered {
+        0 => ByeType::CallerNotAnswered,
+        1 => ByeType::CallerLeftEarly,
+        _ => ByeType::CallerHungUp,
+    };
+    Summary::ClickToCall { ending: Ending { bye_type, by }, hangup_reason }
+}
+
+/// Writes the end, retrying until it is stored or the node stops.
+pub(super) async fn write(context: &CallContext, mut facts: ConversationFacts, log: &EventLog) {
+    let (ended_at, first) = (facts.ended_at(), &mut facts.legs[0]);
+    log.emit(ended_at, None, facts.summary.event(first.cause, first.fault));
+    let (result, cause) = match facts.summary {
+        Summary::Notice { .. } => {
+            // The published record of a notice always has them.
+            first.figures.get_or_insert_with(|| figures_json(&MediaFigures::default()));
+            (u8::from(first.answered_at.is_none()), first.cause.as_str())
+        }
+        Summary::ClickToCall { ending, hangup_reason } => (ending.bye_type.number(), hangup_reason),
     };
     if trace_context::is_on() {
         let span = tracing::Span::current();
-        span.record("result", facts.ending.bye_type.number());
-        span.record("cause", facts.hangup_reason);
+        span.record("result", result).record("cause", cause).record("fault", first.fault.name());
     }
-    context.traces.ended(&facts.conversation, facts.legs.iter().any(failed));
-    until_written(context, || conversations::finish(&context.app, facts, log)).await;
-}
-
-fn record(leg: &Leg, outcome: &LegOutcome) -> LegRecord {
-    let was_sent = leg.way.is_some();
-    LegRecord {
-        party: leg.party,
-        call: leg.call.clone(),
-        number: leg.side.number.clone(),
-        shown: leg.side.shown.clone(),
-        line: leg.line(),
-        trunk: leg.trunk().map(|trunk| trunk.name.clone()),
-        started_at: outcome.started_at,
-        ring_at: outcome.ring_at,
-        answered_at: outcome.answered_at,
-        ended_at: outcome.ended_at,
-        cause: outcome.cause,
-        fault: leg.refusal.as_ref().map_or(outcome.fault, |(_, fault)| *fault),
-        hangup_reason: outcome.hangup_reason(),
-        termination: was_sent.then(|| outcome.termination.clone()),
-        figures: (leg.figures != MediaFigures::default()).then(|| figures_json(&leg.figures)),
-        rule: leg.refusal.as_ref().map(|(rule, _)| rule.clone()).or_else(|| leg.rule.clone()),
+    let has_failed = facts.legs.iter().any(sip_trace::is_failure);
+    context.traces.ended(&facts.attempt.queued.conversation_id, has_failed);
+    let events = log.events();
+    for tries in 0.. {
+        match Box::pin(conversations::finish(&context.app, &facts, &events)).await {
+            Ok(true) => return,
+            Ok(false) => return tracing::warn!("a call had been recorded as ended before"),
+            Err(error) => {
+                tracing::warn!(%error, tries, "a call's record was not written; retrying")
+            }
+        }
+        let pause = Duration::from_millis(RETRY_MS[tries.min(RETRY_MS.len() - 1)]);
+        if context.closing.run_until_cancelled(tokio::time::sleep(pause)).await.is_none() {
+            return tracing::error!(
+                "stopping without a call's record: the next start closes it from its row"
+            );
+        }
     }
 }
 
-/// A caller that was never dialled: decided so at `at`.
-pub(super) fn undialled(
-    leg: &Leg,
-    at: Micros,
-    fault: Fault,
-    hangup_reason: &'static str,
-) -> LegRecord {
-    LegRecord {
-        party: leg.party,
-        call: leg.call.clone(),
-        number: leg.side.number.clone(),
-        shown: leg.side.shown.clone(),
-        line: leg.side.line.clone(),
-        trunk: None,
-        started_at: at,
-        ring_at: None,
-        answered_at: None,
-        ended_at: at,
-        cause: CallCause::Failed,
-        fault,
-        hangup_reason,
-        termination: None,
-        figures: None,
-        rule: None,
-    }
+fn figures_json(figures: &MediaFigures) -> serde_json::Value {
+    serde_json::json!({
+        "sent_packets": figures.sent_packets,
+        "received_packets": figures.received_packets,
+        "lost_packets": figures.lost_packets,
+        "foreign_packets": figures.foreign_packets,
+        "jitter_ms": figures.jitter_ms,
+        "reported_loss": figures.reported_loss,
+        "round_trip_ms": figures.round_trip_ms,
+        "worst_lateness_ms": figures.worst_lateness_ms,
+    })
 }
-
-/// How a conversation ended that never began for a reason of ours.
-pub(super) const NEVER_BEGUN: (Ending, &str) = (
-    Ending { bye_type: ByeType::CallerNotAnswered, by: EndedBy::Platform },
-    EndKind::Refused.name(),
-);
-
-/// How a conversation ended that was cancelled before it began.
-pub(super) const CANCELLED: (Ending, &str) = (
-    Ending { bye_type: ByeType::CallerNotAnswered, by: EndedBy::Api },
-    HangUpWhy::Requested.name(),
-);

@@ -1,115 +1,103 @@
-//! What is known of a conversation whose task is gone (a crash, a panic): its rows, and what the
-//! network has said of its legs since.
+//! Ends a conversation after a crash or a panic, from its rows and what the carrier has said since.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::App;
-use yunling_app::conversations;
 use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
 use yunling_app::conversations::status_callbacks::{LegStatus, Listener};
 use yunling_app::ports::LiveLeg;
-use yunling_app::recordings;
-use yunling_app::recordings::RecordingFacts;
+use yunling_app::recordings::{self, RecordingFacts};
 use yunling_app::requests::click_spec::ClickSpec;
-use yunling_app::trace_context;
+use yunling_app::{App, conversations};
 use yunling_domain::call_cause::CallCause;
-use yunling_domain::conversation::{ByeType, CallStatus, EndedBy, Ending, LegOutcome, Party};
-use yunling_domain::event::EventBody;
-use yunling_domain::notice::HangUpWhy;
-use yunling_domain::{CallId, Fault, Micros};
-use yunling_store::attempts::{self, Attempt};
-use yunling_store::requests::{self, Request};
-use yunling_store::{StoreError, deliveries};
+use yunling_domain::conversation::{CallStatus, EndedBy, HangUpWhy, LegOutcome, Party, Role};
+use yunling_domain::{CallId, Fault, Micros, Termination};
+use yunling_store::attempts::{self, Attempt, AttemptLane};
+use yunling_store::{StoreError, deliveries, requests};
 
 use super::event_log::EventLog;
-use super::finish::close;
 use super::registry::Live;
-use super::supervision::{Reaped, last_alive};
+use super::{finish, program};
+use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 
-/// Between two tries to read what is known.
+/// Between attempts to read the rows.
 const PAUSE: Duration = Duration::from_millis(500);
 
-/// What the network has said of a leg.
-pub(crate) type Told = (CallId, Option<Reaped>);
-
-/// What onlookers saw of a conversation.
-#[derive(Default)]
-struct Seen {
-    legs: Vec<LiveLeg>,
-    log: Option<EventLog>,
+/// What the carrier said of an interrupted leg.
+pub(crate) struct Reaped {
+    /// The leg was up until we ended it just now.
+    pub(crate) was_up: bool,
+    pub(crate) termination: Termination,
 }
 
-/// Ends a conversation that panicked: onlookers have seen how far it was, which may be further than
-/// its rows say.
-pub(super) async fn panicked(context: &CallContext, row: Attempt, live: &Arc<Live>) {
-    if let Some(told) = live.told.get() {
-        // What was to be told goes before what is missing.
-        context.closing.run_until_cancelled(told.cancelled()).await;
+type ReapedLegs = [(CallId, Option<Reaped>)];
+
+/// Ends a conversation whose task panicked. Its live view may be ahead of its rows.
+pub(super) async fn panicked(context: &CallContext, row: Attempt, live: &Live) {
+    if let Some(written) = live.statuses_written.get() {
+        // Queued statuses go before the missing ones.
+        context.closing.run_until_cancelled(written.cancelled()).await;
     }
-    let seen = Seen { legs: live.view.lock().legs.clone(), log: Some(live.log.clone()) };
-    record(context, row, Vec::new(), seen).await;
+    let seen = live.view.lock().legs.clone();
+    close(context, row, &[], &seen, &live.log).await;
 }
 
-/// Ends a conversation whose process is gone.
-pub(crate) async fn interrupted(context: &CallContext, row: Attempt, told: Vec<Told>) {
-    record(context, row, told, Seen::default()).await;
+/// Ends a conversation whose process has died.
+pub(crate) async fn interrupted(context: &CallContext, row: Attempt, reaped: &ReapedLegs) {
+    let log = EventLog::of(&row.queued, context.app.clone());
+    close(context, row, reaped, &[], &log).await;
 }
 
-/// Writes what is known, and tells the states that were not told.
-async fn record(context: &CallContext, row: Attempt, told: Vec<Told>, seen: Seen) {
+async fn close(
+    context: &CallContext,
+    row: Attempt,
+    reaped: &ReapedLegs,
+    seen: &[LiveLeg],
+    log: &EventLog,
+) {
     let now = context.app.clock().now();
-    let queued = &row.queued;
     let Some(known) = Known::read(context, &row).await else { return };
-    let Known { mut rows, asked, is_masked, mut seq, recording } = known;
-    // As their last owner left it: this node renews whatever it holds.
-    let lease_until = row.lease_until;
-    for row in &mut rows {
-        row.lease_until = lease_until;
-        if let Some(leg) = seen.legs.iter().find(|leg| leg.call == row.queued.call_id) {
-            row.ring_at = row.ring_at.or(leg.ring_at);
-            row.answered_at = row.answered_at.or(leg.answered_at);
-            row.ended_at = row.ended_at.or(leg.ended_at);
-            let seen_as = leg.outcome.as_ref().and_then(|seen| serde_json::to_value(seen).ok());
-            row.left_as = row.left_as.take().or(seen_as);
+    let Known { mut rows, listener, is_masked, mut seq, recording } = known;
+    if rows.is_empty() {
+        rows.push(row.clone());
+    }
+    for stored in &mut rows {
+        // As the last owner left it: this node renews the leases that it holds.
+        stored.lease_until = row.lease_until;
+        if let Some(leg) = seen.iter().find(|leg| leg.call == stored.queued.call_id) {
+            stored.ring_at = stored.ring_at.or(leg.ring_at);
+            stored.answered_at = stored.answered_at.or(leg.answered_at);
+            stored.ended_at = stored.ended_at.or(leg.ended_at);
+            let outcome = leg.outcome.as_ref().and_then(|seen| serde_json::to_value(seen).ok());
+            stored.left_as = stored.left_as.take().or(outcome);
         }
     }
-    let legs: Vec<LegRecord> =
-        rows.iter().zip(0..).map(|(row, party)| leg(row, Party(party), &told, now)).collect();
-    let end = Ending { bye_type: bye_type(&legs), by: EndedBy::Platform };
-    let ended_at = legs.iter().map(|leg| leg.ended_at).max().unwrap_or(now);
-    let log = seen.log.unwrap_or_else(|| EventLog::of(queued, context.app.clone()));
-    log.emit(ended_at, EventBody::TalkFinished { bye_type: end.bye_type, by: end.by });
-    if let Some(request) = &asked
-        && let Some(listener) =
-            Listener::of(&context.app, request, &queued.conversation_id, is_masked)
-    {
-        tell_missing(context, &listener, &legs, &rows, &mut seq).await;
+    let legs = rows
+        .iter()
+        .zip(0..=u8::MAX)
+        .map(|(row, party)| leg(&context.app, row, Party(party), reaped, now));
+    let legs: Vec<LegRecord> = legs.collect();
+    if let Some(listener) = &listener {
+        emit_missing(context, listener, &legs, &rows, &mut seq).await;
     }
+    let row = rows.into_iter().find(|stored| stored.id == row.id).unwrap_or(row);
+    let summary =
+        finish::summary_of_rows(&row, &legs, EndedBy::Platform, HangUpWhy::PlatformFault.name());
     let facts = ConversationFacts {
-        account: queued.account.clone(),
-        application: queued.application.clone(),
-        conversation: queued.conversation_id.clone(),
-        request: queued.request_id.clone(),
-        ending: end,
-        hangup_reason: HangUpWhy::PlatformFault.name(),
-        bridged_at: None,
-        legs,
         recording,
         is_masked,
         seq,
-        traceparent: trace_context::current(),
+        ..ConversationFacts::new(row, summary, legs)
     };
-    close(context, &facts, &log.events()).await;
+    finish::write(context, facts, log).await;
 }
 
 /// What the database knows of a conversation.
+#[derive(Default)]
 struct Known {
-    /// In the order of its calls; at least the one at hand.
+    /// In the order of its calls.
     rows: Vec<Attempt>,
-    /// What was asked for, where it can still be read.
-    asked: Option<Request>,
+    listener: Option<Listener>,
     is_masked: bool,
     /// The next status callback's number.
     seq: u32,
@@ -137,23 +125,26 @@ impl Known {
     async fn read_once(app: &App, row: &Attempt) -> Result<Self, StoreError> {
         let (reader, queued) = (app.store().reader(), &row.queued);
         let (account, conversation) = (&queued.account, &queued.conversation_id);
+        if queued.lane != AttemptLane::Talk {
+            // One leg, whose request may be a whole batch.
+            let stored = lasting(attempts::of_call(reader, account, &queued.call_id).await)?;
+            return Ok(Self { rows: stored.flatten().into_iter().collect(), ..Self::default() });
+        }
         let stored = attempts::of_request(reader, account, &queued.request_id).await;
         let mut rows = lasting(stored)?.unwrap_or_default();
         rows.retain(|stored| stored.queued.conversation_id == *conversation);
-        if rows.is_empty() {
-            rows.push(row.clone());
-        }
-        let asked = requests::get(reader, account, &queued.request_id).await;
-        let asked = lasting(asked)?.flatten();
-        let spec = asked.as_ref().map(|request| request.accepted.spec.clone());
-        let spec = spec.and_then(|spec| serde_json::from_value::<ClickSpec>(spec).ok());
+        let request = lasting(requests::get(reader, account, &queued.request_id).await)?.flatten();
+        let spec =
+            request.as_ref().and_then(|request| program::spec::<ClickSpec>(&request.accepted).ok());
+        // A request that cannot be read may have asked for masking.
+        let is_masked = spec.is_none_or(|spec| spec.masked);
         let seq = deliveries::next_seq(reader, account, conversation).await;
         let recording = recordings::of_conversation(app, account, conversation).await;
         Ok(Self {
             rows,
-            asked,
-            // What cannot be read may have been masked.
-            is_masked: spec.is_none_or(|spec| spec.masked),
+            listener: request
+                .and_then(|request| Listener::of(app, &request, conversation, is_masked)),
+            is_masked,
             seq: lasting(seq)?.unwrap_or_default(),
             recording: lasting(recording)?.flatten(),
         })
@@ -172,19 +163,20 @@ fn lasting<T>(read: Result<T, StoreError>) -> Result<Option<T>, StoreError> {
     }
 }
 
-/// Tells the end of a call that was told to be dialled, where it was, and then was not. Gives the
-/// place of the conversation's next callback; nothing where the node stops meanwhile, and the next
-/// start does it all again.
-pub(super) async fn tell_end(context: &CallContext, row: &Attempt, leg: &LegRecord) -> Option<u32> {
-    let known = Known::read(context, row).await?;
-    let mut seq = known.seq;
-    if let Some(request) = &known.asked
-        && seq > 0
-        && let Some(listener) =
-            Listener::of(&context.app, request, &row.queued.conversation_id, known.is_masked)
-    {
-        let told = status(leg, CallStatus::Completed, leg.ended_at, seq);
-        emit(context, &listener, &told, &mut seq).await;
+/// Reports `completed` for an undialled leg if an earlier start reported `initiated`. Returns the
+/// position of the next callback; `None` if the node stops first.
+pub(super) async fn complete_status(
+    context: &CallContext,
+    row: &Attempt,
+    leg: &LegRecord,
+) -> Option<u32> {
+    if row.queued.lane != AttemptLane::Talk {
+        return Some(0);
+    }
+    let Known { listener, mut seq, .. } = Known::read(context, row).await?;
+    if let Some(listener) = listener.filter(|_| seq > 0) {
+        emit(context, &listener, &status(leg, CallStatus::Completed, leg.ended_at, seq), &mut seq)
+            .await;
     }
     Some(seq)
 }
@@ -195,67 +187,42 @@ fn left(row: &Attempt) -> Option<LegOutcome> {
     serde_json::from_value(row.left_as.clone()?).ok()
 }
 
-fn leg(row: &Attempt, party: Party, told: &[Told], now: Micros) -> LegRecord {
-    let common = LegRecord {
-        party,
-        call: row.queued.call_id.clone(),
-        number: row.queued.to_number.clone(),
-        shown: row.queued.to_shown.clone(),
-        line: row.queued.from_number.clone().unwrap_or_default(),
-        trunk: row.trunk.clone().map(Into::into),
-        started_at: row.invited_at.unwrap_or(now),
-        ring_at: row.ring_at,
-        answered_at: row.answered_at,
-        ended_at: row.ended_at.unwrap_or(now),
-        cause: CallCause::Failed,
-        fault: Fault::Platform,
-        hangup_reason: HangUpWhy::PlatformFault.name(),
-        termination: None,
-        figures: None,
-        rule: row.queued.rule.clone(),
-    };
+fn leg(app: &App, row: &Attempt, party: Party, reaped: &ReapedLegs, now: Micros) -> LegRecord {
+    let trunk = row.trunk.clone().map(Into::into);
     if let Some(left) = left(row) {
-        return LegRecord {
-            started_at: left.started_at,
-            ring_at: left.ring_at,
-            answered_at: left.answered_at,
-            ended_at: left.ended_at,
-            cause: left.cause,
-            fault: left.fault,
-            hangup_reason: left.hangup_reason(),
-            // A leg that never went out has met no network.
-            termination: row.trunk.is_some().then_some(left.termination),
-            ..common
-        };
+        return LegRecord::ended(&row.queued, &LegOutcome { party, ..left }, trunk);
     }
-    let reaped = told
-        .iter()
-        .find(|(call, _)| *call == row.queued.call_id)
-        .and_then(|(_, reaped)| reaped.as_ref());
+    let reaped = reaped.iter().find(|(call, _)| *call == row.queued.call_id);
+    let reaped = reaped.and_then(|(_, reaped)| reaped.as_ref());
     let ended_at = row.ended_at.unwrap_or_else(|| match (row.answered_at, reaped) {
-        // The downtime of a node is not talk.
-        (Some(answered_at), Some(reaped)) if !reaped.was_up => last_alive(row, answered_at, now),
+        (Some(answered_at), Some(Reaped { was_up: false, .. })) => {
+            last_alive(app, row, answered_at, now)
+        }
         _ => now,
     });
-    let cause = if row.answered_at.is_some() { CallCause::Completed } else { CallCause::Failed };
-    let termination = reaped.map(|reaped| reaped.termination.clone());
-    LegRecord { ended_at, cause, termination, ..common }
+    LegRecord {
+        attempts: row.try_no,
+        trunk,
+        ring_at: row.ring_at,
+        answered_at: row.answered_at,
+        ended_at,
+        cause: if row.answered_at.is_some() { CallCause::Completed } else { CallCause::Failed },
+        hangup_reason: HangUpWhy::PlatformFault.name(),
+        termination: reaped.map(|reaped| reaped.termination.clone()),
+        ..LegRecord::undialled(&row.queued, party, row.invited_at.unwrap_or(now), Fault::Platform)
+    }
 }
 
-/// By how far it had come (RESOLUTIONS, byeType): a lost conversation is ended as cancelCall ends
-/// one.
-fn bye_type(legs: &[LegRecord]) -> ByeType {
-    let answered =
-        |party: Party| legs.iter().any(|leg| leg.party == party && leg.answered_at.is_some());
-    match (answered(Party::CALLER), answered(Party::CALLEE)) {
-        (false, _) => ByeType::CallerNotAnswered,
-        (true, false) => ByeType::CallerLeftEarly,
-        (true, true) => ByeType::CallerHungUp,
-    }
+/// When an answered leg was last known to be up. A node's downtime is not talk time.
+fn last_alive(app: &App, row: &Attempt, answered_at: Micros, now: Micros) -> Micros {
+    let renewed_at = row.lease_until.map_or(now, |until| until.plus_ms(-LEASE_MS));
+    let alive = renewed_at.min(now).max(answered_at);
+    let longest_notice = answered_at.plus_ms(app.settings().calls.max_duration_ms.into());
+    if row.queued.lane == AttemptLane::Talk { alive } else { alive.min(longest_notice) }
 }
 
 /// Tells every state that was reached and had not been told when the task was lost.
-async fn tell_missing(
+async fn emit_missing(
     context: &CallContext,
     listener: &Listener,
     legs: &[LegRecord],
@@ -287,7 +254,7 @@ fn status(leg: &LegRecord, status: CallStatus, at: Micros, seq: u32) -> LegStatu
         call: leg.call.clone(),
         line: leg.line.clone(),
         shown: leg.shown.clone(),
-        is_called: leg.party != Party::CALLER,
+        is_called: leg.role != Role::Caller,
         status,
         at,
         cause: is_over.then_some(leg.cause),

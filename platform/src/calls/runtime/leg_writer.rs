@@ -16,6 +16,7 @@ use yunling_store::{DatabaseTransaction, Lane, Store, StoreError};
 use yunling_switch_contract::{Command, DialogState, LegId};
 
 use crate::calls::LEASE_MS;
+use crate::calls::context::CallContext;
 use crate::calls::engine::client::EngineClient;
 
 /// How long to leave the database alone after it refused a fact.
@@ -40,73 +41,23 @@ pub(crate) struct LegWriter {
     store: Store,
     node: NodeNumber,
     account: AccountId,
-    row: Row,
-    rule: Option<String>,
-    from_number: String,
+    /// The key of its row. A leg that joins gets one when it is first dialled.
+    id: Option<i64>,
     /// What is still to be asked before the call leaves.
     cap: Option<CapCheck>,
     ring_at: Option<Micros>,
     writing: JoinSet<Result<(), StoreError>>,
 }
 
-/// The row that the facts are written to.
-enum Row {
-    /// By its key.
-    Stored(i64),
-    /// Stored when the call is about to leave.
-    New(Box<NewAttempt>),
-}
-
 impl LegWriter {
-    /// For the call of a claimed row, which is about to show `from_number`.
     pub(crate) fn new(
-        store: Store,
-        node: NodeNumber,
-        attempt: &Attempt,
-        from_number: String,
+        context: &CallContext,
+        account: AccountId,
+        id: Option<i64>,
+        cap: Option<CapCheck>,
     ) -> Self {
-        Self {
-            store,
-            node,
-            account: attempt.queued.account.clone(),
-            row: Row::Stored(attempt.id),
-            rule: attempt.queued.rule.clone(),
-            from_number,
-            cap: None,
-            ring_at: None,
-            writing: JoinSet::new(),
-        }
-    }
-
-    /// For a leg that joins a conversation which runs, and has no row yet.
-    pub(crate) fn of_new(
-        store: Store,
-        node: NodeNumber,
-        new: NewAttempt,
-        from_number: String,
-    ) -> Self {
-        Self {
-            store,
-            node,
-            account: new.account.clone(),
-            rule: new.rule.clone(),
-            row: Row::New(Box::new(new)),
-            from_number,
-            cap: None,
-            ring_at: None,
-            writing: JoinSet::new(),
-        }
-    }
-
-    /// Has a cap asked when the call is noted as dialled.
-    pub(crate) fn under(mut self, cap: Option<CapCheck>) -> Self {
-        self.cap = cap;
-        self
-    }
-
-    /// Whether there is a row.
-    pub(crate) fn is_stored(&self) -> bool {
-        matches!(self.row, Row::Stored(_))
+        let (store, node) = (context.app.store().clone(), context.node);
+        Self { store, node, account, id, cap, ring_at: None, writing: JoinSet::new() }
     }
 
     /// Commits that an INVITE is about to leave; after this the row is never dialled again.
@@ -116,6 +67,7 @@ impl LegWriter {
     pub(crate) async fn invited(
         &mut self,
         at: Micros,
+        row: &NewAttempt,
         trunk: &Arc<str>,
         attempt: u8,
     ) -> Result<(), NotInvited> {
@@ -124,14 +76,13 @@ impl LegWriter {
             node: self.node,
             trunk: trunk.to_string(),
             try_no: attempt.saturating_add(1),
-            from_number: self.from_number.clone(),
-            rule: self.rule.clone(),
+            from_number: row.from_number.clone().unwrap_or_default(),
+            rule: row.rule.clone(),
             at,
         };
         let writer = self.store.writer();
-        match &self.row {
-            Row::Stored(id) => {
-                let id = *id;
+        match self.id {
+            Some(id) => {
                 // Once it has left, another trunk is no further call.
                 let cap = self.cap.take();
                 let is_marked = writer
@@ -148,8 +99,8 @@ impl LegWriter {
                     .await?;
                 if is_marked { Ok(()) } else { Err(NotInvited::Capped) }
             }
-            Row::New(new) => {
-                let (new, lease_until) = (new.clone(), at.plus_ms(LEASE_MS));
+            None => {
+                let (new, lease_until) = (row.clone(), at.plus_ms(LEASE_MS));
                 let id = writer
                     .write(Lane::Live, move |tx| {
                         Box::pin(async move {
@@ -157,7 +108,7 @@ impl LegWriter {
                         })
                     })
                     .await?;
-                self.row = Row::Stored(id);
+                self.id = Some(id);
                 Ok(())
             }
         }
@@ -165,7 +116,10 @@ impl LegWriter {
 
     /// Notes the first ringing.
     pub(crate) fn ringing(&mut self, at: Micros) {
-        self.ring_at.get_or_insert(at);
+        if self.ring_at.is_some() {
+            return;
+        }
+        self.ring_at = Some(at);
         self.note(move |tx, account, id| {
             Box::pin(async move { attempts::mark_ringing(tx, &account, id, at).await })
         });
@@ -198,9 +152,17 @@ impl LegWriter {
     }
 
     /// Notes that the leg has left a conversation which may go on, and what it came to.
-    pub(crate) fn left(&mut self, outcome: &LegOutcome) {
+    pub(crate) async fn left(&mut self, row: &NewAttempt, outcome: &LegOutcome) {
         let at = outcome.ended_at;
         let left_as = serde_json::to_value(outcome).unwrap_or(Value::Null);
+        if self.id.is_none() {
+            // Committed before its status callbacks, so that recovery knows every reported leg.
+            let row = row.clone();
+            let stored = self.store.writer().write(Lane::Live, move |tx| {
+                Box::pin(async move { attempts::insert_undialled(tx, &row, at, left_as).await })
+            });
+            return report(Ok(stored.await));
+        }
         self.note(move |tx, account, id| {
             let left_as = left_as.clone();
             Box::pin(async move { attempts::mark_left(tx, &account, id, at, left_as).await })
@@ -235,7 +197,7 @@ impl LegWriter {
         then: impl Future<Output = ()> + Send + 'static,
     ) {
         // Nothing happens to a leg before its row is stored.
-        let Row::Stored(id) = self.row else { return };
+        let Some(id) = self.id else { return };
         let (store, account) = (self.store.clone(), self.account.clone());
         self.writing.spawn(async move {
             loop {
@@ -256,39 +218,12 @@ impl LegWriter {
         });
     }
 
-    /// Waits until one of the writes is done; for ever where none is under way. Cancel-safe.
-    pub(crate) async fn settle(&mut self) {
-        match self.writing.join_next().await {
-            Some(written) => report(written),
-            None => std::future::pending().await,
-        }
-    }
-
     /// Waits until none is under way.
     pub(crate) async fn settle_all(&mut self) {
         while let Some(written) = self.writing.join_next().await {
             report(written);
         }
     }
-}
-
-/// Commits a leg that was not dialled, and what it came to.
-///
-/// # Errors
-/// It was not committed: a crash before the end of its conversation forgets it.
-pub(crate) async fn undialled(
-    store: &Store,
-    new: NewAttempt,
-    outcome: &LegOutcome,
-) -> Result<(), StoreError> {
-    let at = outcome.ended_at;
-    let left_as = serde_json::to_value(outcome).unwrap_or(Value::Null);
-    store
-        .writer()
-        .write(Lane::Live, move |tx| {
-            Box::pin(async move { attempts::insert_undialled(tx, &new, at, left_as).await })
-        })
-        .await
 }
 
 impl Drop for LegWriter {

@@ -7,14 +7,14 @@ use tokio_util::sync::CancellationToken;
 use yunling_app::App;
 use yunling_app::recordings::RecordingFacts;
 use yunling_app::recordings::{self, End, NotBegun, Place};
-use yunling_domain::conversation::Party;
+use yunling_domain::conversation::{Party, Role};
 use yunling_domain::event::EventBody;
 use yunling_domain::{AccountId, Micros, RecordingId};
 use yunling_switch_contract as engine;
 use yunling_switch_contract::{Command, EventKind};
 
 use super::leg::Place as LegPlace;
-use super::task::Talk;
+use super::task::Task;
 use crate::calls::engine::event_router::Route;
 
 /// How long the record of a conversation waits until its recording can be had (RESOLUTIONS, CDR).
@@ -91,10 +91,10 @@ async fn give_up(app: App, account: AccountId, beginning: Beginning) {
     }
 }
 
-impl Talk<'_> {
+impl Task<'_> {
     /// Notes a recording, beside the conversation: nobody who has picked up waits for a disk.
     pub(super) fn start_recording(&mut self) {
-        let (app, queued) = (self.context.app.clone(), &self.queued);
+        let (app, queued) = (self.context.app.clone(), &self.row.queued);
         let (account, application) = (queued.account.clone(), queued.application.clone());
         let conversation = queued.conversation_id.clone();
         self.recorder = Recorder::Beginning(tokio::spawn(async move {
@@ -123,35 +123,35 @@ impl Talk<'_> {
     /// said again when somebody joins.
     pub(super) async fn record_all(&self) {
         let Recorder::Writing(place) = &self.recorder else { return };
-        let on = |side: fn(Party) -> bool| {
+        let on = |side: fn(Role) -> bool| {
             let legs = self.legs.iter().filter(|leg| leg.place != LegPlace::Over);
-            legs.filter(|leg| side(leg.party)).map(|leg| leg.id.clone()).collect()
+            legs.filter(|leg| side(leg.role)).map(|leg| leg.id.clone()).collect()
         };
         let recording = engine::Recording {
             id: self.recording_id(),
             owner: self.route.owner(),
-            leg: self.leg(Party::CALLER).id.clone(),
-            left: on(|party| party == Party::CALLER),
-            right: on(|party| party != Party::CALLER),
+            leg: self.leg(Party::FIRST).id.clone(),
+            left: on(|role| role == Role::Caller),
+            right: on(|role| role != Role::Caller),
             file: place.file.clone(),
         };
-        self.line.command(Command::Record(Box::new(recording))).await;
+        self.engine.command(Command::Record(Box::new(recording))).await;
     }
 
     /// Ends the recording; the engine then says what it holds.
     pub(super) async fn stop_recording(&mut self, at: Micros) {
         if let Some(beginning) = self.recorder.take_beginning() {
             self.emit(at, None, EventBody::NotRecorded { why: TOO_LATE.to_owned() });
-            let (app, account) = (self.context.app.clone(), self.queued.account.clone());
+            let (app, account) = (self.context.app.clone(), self.row.queued.account.clone());
             tokio::spawn(give_up(app, account, beginning));
         }
         if matches!(self.recorder, Recorder::Writing(_)) {
             let stop = Command::StopRecording {
                 owner: self.route.owner(),
-                leg: self.leg(Party::CALLER).id.clone(),
+                leg: self.leg(Party::FIRST).id.clone(),
                 recording: self.recording_id(),
             };
-            self.line.command(stop).await;
+            self.engine.command(stop).await;
         }
     }
 
@@ -174,7 +174,7 @@ impl Talk<'_> {
         self.emit(at, None, told);
         let end = End { duration_ms, octets, lost_ms, failure };
         let (app, account, published) =
-            (self.context.app.clone(), self.queued.account.clone(), id.clone());
+            (self.context.app.clone(), self.row.queued.account.clone(), id.clone());
         let publishing = tokio::spawn(async move {
             match recordings::publish(&app, &account, &published, end).await {
                 Ok(facts) => facts,

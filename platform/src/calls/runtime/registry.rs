@@ -1,112 +1,101 @@
-//! Where the API finds the click-to-call conversations of this node: who has reserved a line, and
-//! what runs.
+//! The conversations of this node, as the API reaches them: those that run, and reservations and
+//! cancels for those that have not started.
 
 use std::collections::HashMap;
-use std::pin::Pin;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
-use yunling_app::ports::{Busy, ConversationPhase, Conversations, LiveConversation, NotAdded};
+use yunling_app::ports::{
+    Busy, Command, CommandError, ConversationPhase, ConversationState, Conversations, Reply,
+    Replying,
+};
 use yunling_app::requests::click_spec::{AdditionSpec, Side};
 use yunling_domain::conversation::AddRefusal;
-use yunling_domain::policy::Rule;
-use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, IdKind};
+use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
 
 use super::event_log::EventLog;
 use crate::calls::dispatch::admission::{Full, Permit, WaitsFor};
 use crate::calls::dispatch::gate::{Gate, Passed, Verdict, Wanted};
 
-/// How long a line is kept for a click until its conversation starts: the row is committed and
-/// claimed well within it, also where the database is busy.
-const LINE_KEPT: Duration = Duration::from_secs(10);
-/// How long it is remembered that a conversation which has not started is to be ended: longer than
-/// any click's row may wait.
-const WORD_KEPT: Duration = Duration::from_secs(120);
-/// Words kept at once. Beyond it the oldest goes: its conversation then runs until its next cancel.
-const WORDS: usize = 4_096;
-/// Third parties that may be asked for at once in one conversation; it takes one at a time anyway,
-/// so what comes beyond is refused as one too many.
-const ORDERS: usize = 8;
+/// How long a channel stays reserved. Even a busy database claims the row sooner.
+const RESERVATION_TTL: Duration = Duration::from_secs(10);
+/// How long a cancel is remembered: longer than a click-to-call row may wait.
+const CANCEL_TTL: Duration = Duration::from_secs(120);
+/// Beyond this many, the oldest remembered cancel is dropped.
+const MAX_CANCELS: usize = 4_096;
+/// Commands queued per conversation. More are refused.
+const MAX_COMMANDS: usize = 8;
 
-/// The desk.
 pub(crate) struct ConversationRegistry {
     gate: Gate,
-    conversations: Mutex<HashMap<ConversationId, Entry>>,
+    /// One lock for both maps, so that a cancel cannot fall between them.
+    entries: Mutex<Entries>,
 }
 
-enum Entry {
-    /// It has not started.
-    Awaited(Awaited),
-    /// It runs.
-    Live(Arc<Live>),
+#[derive(Default)]
+struct Entries {
+    live: HashMap<ConversationId, Arc<Live>>,
+    pending: HashMap<ConversationId, Pending>,
 }
 
-/// What is known of a conversation before it starts.
-struct Awaited {
+/// A conversation that has not started.
+struct Pending {
     account: AccountId,
     since: Instant,
     permit: Option<Permit>,
     is_cancelled: bool,
 }
 
-/// A conversation that runs, as seen from outside.
+/// A running conversation, as seen from outside its task.
 pub(super) struct Live {
     account: AccountId,
-    orders: mpsc::Sender<Order>,
-    /// Cancelled by cancelCall.
+    commands: mpsc::Sender<Box<AddParty>>,
+    /// Not queued with the other commands, so that it always gets through.
     pub(super) cancel: CancellationToken,
-    /// Cancelled once its status callbacks are written; set when there may be some.
-    pub(super) told: OnceLock<CancellationToken>,
-    /// How it stands; its events are in `story`.
-    pub(super) view: Mutex<LiveConversation>,
+    /// Cancelled once its status callbacks are stored.
+    pub(super) statuses_written: OnceLock<CancellationToken>,
+    /// Without its events, which are in `log`.
+    pub(super) view: Mutex<ConversationState>,
     pub(super) log: EventLog,
 }
 
-/// What a conversation is asked for from outside.
-pub(super) enum Order {
-    /// addCall.
-    Add(Box<Add>),
-}
-
-/// An addCall that the gate has let pass.
-pub(super) struct Add {
+/// A third party that has passed the gate.
+pub(super) struct AddParty {
     pub(super) spec: AdditionSpec,
-    pub(super) call: CallId,
-    pub(super) passed: Passed,
-    pub(super) reply: oneshot::Sender<Result<(), AddRefusal>>,
+    pub(super) passed: Box<Passed>,
+    pub(super) reply: oneshot::Sender<Result<CallId, AddRefusal>>,
 }
 
-/// What a conversation that starts takes over.
-pub(crate) struct Begun {
+/// What a starting conversation takes over.
+pub(crate) struct Registration {
     pub(super) live: Arc<Live>,
-    pub(super) orders: mpsc::Receiver<Order>,
-    /// The line that was reserved for its caller.
+    pub(super) commands: mpsc::Receiver<Box<AddParty>>,
+    /// The channel that was reserved for its first leg.
     pub(crate) permit: Option<Permit>,
 }
 
 impl ConversationRegistry {
-    /// An empty desk.
     pub(crate) fn new(gate: Gate) -> Self {
-        Self { gate, conversations: Mutex::default() }
+        Self { gate, entries: Mutex::default() }
     }
 
-    /// A row's conversation starts.
-    pub(crate) fn begin(&self, queued: &NewAttempt, log: &EventLog) -> Begun {
-        let (sender, orders) = mpsc::channel(ORDERS);
+    /// Registers a row's conversation as running.
+    pub(crate) fn begin(&self, row: &NewAttempt, log: &EventLog) -> Registration {
+        let (sender, commands) = mpsc::channel(MAX_COMMANDS);
         let live = Arc::new(Live {
-            account: queued.account.clone(),
-            orders: sender,
+            account: row.account.clone(),
+            commands: sender,
             cancel: CancellationToken::new(),
-            told: OnceLock::new(),
-            view: Mutex::new(LiveConversation {
-                conversation: queued.conversation_id.clone(),
-                request: queued.request_id.clone(),
-                application: queued.application.clone(),
-                started_at: queued.created_at,
+            statuses_written: OnceLock::new(),
+            view: Mutex::new(ConversationState {
+                conversation: row.conversation_id.clone(),
+                request: row.request_id.clone(),
+                application: row.application.clone(),
+                started_at: row.created_at,
                 phase: ConversationPhase::Caller,
                 masked: false,
                 legs: Vec::new(),
@@ -114,69 +103,75 @@ impl ConversationRegistry {
             }),
             log: log.clone(),
         });
-        let entry = Entry::Live(Arc::clone(&live));
-        let before = self.conversations.lock().insert(queued.conversation_id.clone(), entry);
-        let mut permit = None;
-        if let Some(Entry::Awaited(awaited)) = before {
-            permit = awaited.permit;
-            if awaited.is_cancelled {
-                live.cancel.cancel();
-            }
+        let mut entries = self.entries.lock();
+        entries.live.insert(row.conversation_id.clone(), Arc::clone(&live));
+        let pending =
+            entries.pending.remove(&row.conversation_id).filter(|one| one.account == row.account);
+        if pending.as_ref().is_some_and(|pending| pending.is_cancelled) {
+            live.cancel.cancel();
         }
-        Begun { live, orders, permit }
+        Registration { live, commands, permit: pending.and_then(|pending| pending.permit) }
     }
 
-    /// A conversation's task is done. It may have become a row again, and have begun anew.
-    pub(super) fn end(&self, conversation: &ConversationId, ended: &Arc<Live>) {
-        let mut conversations = self.conversations.lock();
-        if matches!(conversations.get(conversation), Some(Entry::Live(live)) if Arc::ptr_eq(live, ended))
-        {
-            conversations.remove(conversation);
+    /// Removes a finished task, unless its row was requeued and has started again.
+    pub(super) fn end(&self, id: &ConversationId, ended: &Arc<Live>) {
+        let live = &mut self.entries.lock().live;
+        if live.get(id).is_some_and(|live| Arc::ptr_eq(live, ended)) {
+            live.remove(id);
         }
     }
 
-    /// A conversation whose row this node holds will never begin.
-    pub(super) fn forget(&self, conversation: &ConversationId) {
-        let forgotten = self.conversations.lock().remove(conversation);
-        // Outside the lock: a permit wakes the dispatcher.
-        drop(forgotten);
+    /// Removes a conversation that will never start.
+    pub(super) fn forget(&self, id: &ConversationId) {
+        self.entries.lock().live.remove(id);
+        self.release(id);
     }
 
-    /// A conversation could not start and waits as a row again; what it was told is remembered.
-    pub(super) fn wait_again(&self, conversation: &ConversationId, live: &Live) {
-        let mut conversations = self.conversations.lock();
-        conversations.remove(conversation);
+    /// Removes a conversation whose row is requeued, but remembers a cancel.
+    pub(super) fn wait_again(&self, id: &ConversationId, live: &Live) {
+        let mut entries = self.entries.lock();
+        entries.live.remove(id);
         if live.cancel.is_cancelled() {
-            remember_cancel(&mut conversations, conversation, &live.account);
+            entries.cancel(&live.account, id);
         }
     }
 
-    /// Gives back what was reserved for clicks that never came.
+    /// Drops the reservations and cancels of conversations that never came.
     pub(crate) fn expire(&self) {
-        let mut given_back = Vec::new();
-        self.conversations.lock().retain(|_, entry| {
-            let Entry::Awaited(awaited) = entry else { return true };
-            let age = awaited.since.elapsed();
-            if age >= LINE_KEPT {
-                given_back.extend(awaited.permit.take());
-            }
-            let is_word = awaited.is_cancelled && age < WORD_KEPT;
-            awaited.permit.is_some() || is_word
+        // Dropped outside the lock: a permit wakes the dispatcher.
+        let mut released = Vec::new();
+        self.entries.lock().pending.retain(|_, pending| {
+            let age = pending.since.elapsed();
+            released.extend(pending.permit.take_if(|_| age >= RESERVATION_TTL));
+            pending.permit.is_some() || (pending.is_cancelled && age < CANCEL_TTL)
         });
-        // Outside the lock: a permit wakes the dispatcher.
-        drop(given_back);
     }
 
-    /// Whether a conversation runs.
     pub(crate) fn is_any_live(&self) -> bool {
-        self.conversations.lock().values().any(|entry| matches!(entry, Entry::Live(_)))
+        !self.entries.lock().live.is_empty()
     }
 
-    fn live_of(&self, account: &AccountId, conversation: &ConversationId) -> Option<Arc<Live>> {
-        match self.conversations.lock().get(conversation) {
-            Some(Entry::Live(live)) if live.account == *account => Some(Arc::clone(live)),
-            _ => None,
+    fn live_of(&self, account: &AccountId, id: &ConversationId) -> Option<Arc<Live>> {
+        self.entries.lock().live.get(id).filter(|live| live.account == *account).cloned()
+    }
+
+    async fn add_party(&self, live: &Live, spec: AdditionSpec) -> Result<CallId, CommandError> {
+        let (application, phase) = {
+            let view = live.view.lock();
+            (view.application.clone(), view.phase)
+        };
+        // The state machine decides. Checking here too keeps a refusal from taking a channel.
+        if let Some(refusal) = refusal_in(phase) {
+            return Err(CommandError::Refused(refusal));
         }
+        let passed =
+            self.pass(&live.account, &application, &spec.callee).map_err(CommandError::Busy)?;
+        let (reply, replied) = oneshot::channel();
+        let sent = live.commands.try_send(Box::new(AddParty { spec, passed, reply })).is_ok();
+        if !sent && !live.commands.is_closed() {
+            return Err(CommandError::Refused(AddRefusal::AlreadyThree));
+        }
+        replied.await.unwrap_or(Err(AddRefusal::Ended)).map_err(CommandError::Refused)
     }
 
     fn pass(
@@ -197,7 +192,7 @@ impl ConversationRegistry {
         match self.gate.ask(&directory, wanted, self.gate.app.clock().now()) {
             Verdict::Pass(passed) => Ok(passed),
             Verdict::Wait(full) => Err(busy(full)),
-            Verdict::Refuse { code, rule } => Err(Busy::Refused { code, rule }),
+            Verdict::Refuse { code, .. } => Err(Busy::Refused { code }),
             Verdict::Defer { rule, .. } => Err(Busy::Limit(rule.name().to_owned())),
         }
     }
@@ -212,28 +207,29 @@ fn busy(full: Full) -> Busy {
     }
 }
 
-fn remember_cancel(
-    conversations: &mut HashMap<ConversationId, Entry>,
-    conversation: &ConversationId,
-    account: &AccountId,
-) {
-    let words = conversations.iter().filter_map(|(id, entry)| match entry {
-        Entry::Awaited(awaited) if awaited.is_cancelled => Some((awaited.since, id.clone())),
-        _ => None,
-    });
-    let words: Vec<_> = words.collect();
-    if words.len() >= WORDS
-        && let Some((_, oldest)) = words.into_iter().min_by_key(|(since, _)| *since)
-    {
-        conversations.remove(&oldest);
+impl Entries {
+    fn cancel(&mut self, account: &AccountId, id: &ConversationId) {
+        if let Some(live) = self.live.get(id) {
+            if live.account == *account {
+                live.cancel.cancel();
+            }
+            return;
+        }
+        let cancels = self.pending.iter().filter(|(_, pending)| pending.is_cancelled);
+        if cancels.clone().count() >= MAX_CANCELS
+            && let Some(oldest) = cancels.min_by_key(|(_, one)| one.since).map(|(id, _)| id.clone())
+        {
+            self.pending.remove(&oldest);
+        }
+        let pending = self.pending.entry(id.clone()).or_insert_with(|| Pending::new(account, None));
+        pending.is_cancelled |= pending.account == *account;
     }
-    let awaited = Awaited {
-        account: account.clone(),
-        since: Instant::now(),
-        permit: None,
-        is_cancelled: true,
-    };
-    conversations.insert(conversation.clone(), Entry::Awaited(awaited));
+}
+
+impl Pending {
+    fn new(account: &AccountId, permit: Option<Permit>) -> Self {
+        Self { account: account.clone(), since: Instant::now(), permit, is_cancelled: false }
+    }
 }
 
 impl Conversations for ConversationRegistry {
@@ -241,76 +237,35 @@ impl Conversations for ConversationRegistry {
         &self,
         account: &AccountId,
         application: &ApplicationId,
-        conversation: &ConversationId,
+        id: &ConversationId,
         caller: &Side,
     ) -> Result<(), Busy> {
         self.expire();
-        let passed = self.pass(account, application, caller)?;
-        let awaited = Awaited {
-            account: account.clone(),
-            since: Instant::now(),
-            permit: Some(passed.permit),
-            is_cancelled: false,
-        };
-        self.conversations.lock().insert(conversation.clone(), Entry::Awaited(awaited));
+        let permit = self.pass(account, application, caller)?.permit;
+        self.entries.lock().pending.insert(id.clone(), Pending::new(account, Some(permit)));
         Ok(())
     }
 
-    fn release(&self, conversation: &ConversationId) {
-        let mut conversations = self.conversations.lock();
-        if matches!(conversations.get(conversation), Some(Entry::Awaited(_))) {
-            let released = conversations.remove(conversation);
-            drop(conversations);
-            drop(released);
-        }
+    fn release(&self, id: &ConversationId) {
+        let _dropped_outside_the_lock = self.entries.lock().pending.remove(id);
     }
 
-    fn cancel(&self, account: &AccountId, conversation: &ConversationId) {
-        let mut conversations = self.conversations.lock();
-        match conversations.get_mut(conversation) {
-            Some(Entry::Live(live)) if live.account == *account => live.cancel.cancel(),
-            Some(Entry::Awaited(awaited)) if awaited.account == *account => {
-                awaited.is_cancelled = true;
-            }
-            Some(_) => {}
-            None => remember_cancel(&mut conversations, conversation, account),
-        }
-    }
-
-    fn add<'a>(
+    fn send<'a>(
         &'a self,
         account: &'a AccountId,
-        conversation: &'a ConversationId,
-        addition: AdditionSpec,
-    ) -> Pin<Box<dyn Future<Output = Result<CallId, NotAdded>> + Send + 'a>> {
+        id: &'a ConversationId,
+        command: Command,
+    ) -> Replying<'a> {
         Box::pin(async move {
-            let live = self.live_of(account, conversation).ok_or(NotAdded::Unknown)?;
-            let (application, phase) = {
-                let view = live.view.lock();
-                (view.application.clone(), view.phase)
-            };
-            // Asked again by the machine; here so that a refusal takes no line and names its reason
-            // before the line's.
-            if let Some(refusal) = refusal_in(phase) {
-                return Err(NotAdded::Refused(refusal));
-            }
-            let passed =
-                self.pass(account, &application, &addition.callee).map_err(NotAdded::Busy)?;
-            let call = CallId::new(self.gate.app.ids().mint(IdKind::Call));
-            let (reply, told) = oneshot::channel();
-            let add = Add { spec: addition, call: call.clone(), passed: *passed, reply };
-            if live.orders.try_send(Order::Add(Box::new(add))).is_err() {
-                let refusal = match live.orders.is_closed() {
-                    true => AddRefusal::Ended,
-                    false => AddRefusal::AlreadyThree,
-                };
-                return Err(NotAdded::Refused(refusal));
-            }
-            match told.await {
-                Ok(Ok(())) => Ok(call),
-                Ok(Err(refusal)) => Err(NotAdded::Refused(refusal)),
-                // The conversation has ended without looking at it.
-                Err(_) => Err(NotAdded::Refused(AddRefusal::Ended)),
+            match command {
+                Command::Cancel => {
+                    self.entries.lock().cancel(account, id);
+                    Ok(Reply::default())
+                }
+                Command::AddParty(spec) => {
+                    let live = self.live_of(account, id).ok_or(CommandError::Unknown)?;
+                    Ok(Reply { call: Some(self.add_party(&live, *spec).await?) })
+                }
             }
         })
     }
@@ -319,10 +274,10 @@ impl Conversations for ConversationRegistry {
         &self,
         account: &AccountId,
         conversation: &ConversationId,
-    ) -> Option<LiveConversation> {
+    ) -> Option<ConversationState> {
         let live = self.live_of(account, conversation)?;
         let state = live.view.lock().clone();
-        Some(LiveConversation { events: live.log.events(), ..state })
+        Some(ConversationState { events: live.log.events(), ..state })
     }
 
     fn phase(
@@ -341,13 +296,5 @@ fn refusal_in(phase: ConversationPhase) -> Option<AddRefusal> {
         ConversationPhase::Adding => Some(AddRefusal::AlreadyThree),
         ConversationPhase::Ending => Some(AddRefusal::Ended),
         ConversationPhase::Connected => None,
-    }
-}
-
-/// The rule under which a leg that met a limit is recorded.
-pub(super) fn rule_of(full: &Full) -> String {
-    match &full.waits_for {
-        WaitsFor::Line(limit) => limit.clone(),
-        WaitsFor::Trunks => Rule::TrunksDown.name().to_owned(),
     }
 }

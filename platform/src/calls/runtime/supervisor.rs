@@ -1,78 +1,74 @@
-//! Around every click-to-call conversation: what it needs is read before it starts, a panic in it
-//! ends its legs and is accounted for, and its record is written however long the database is away.
+//! Runs a conversation from its permit to its record, and ends its legs if it panics.
 
 use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::FutureExt;
-use tokio_util::sync::CancellationToken;
-use tracing::Instrument;
-use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
-use yunling_app::conversations::status_callbacks::Listener;
+use tracing::field::Empty;
+use tracing::{Instrument, Span};
 use yunling_app::recordings::{self, End};
-use yunling_app::requests::click_spec::{ClickSpec, Side};
-use yunling_app::{App, AppError, trace_context};
-use yunling_domain::conversation::Party;
-use yunling_domain::error_code::INTERNAL;
-use yunling_domain::event::EventBody;
-use yunling_domain::{Fault, RecordingId};
+use yunling_app::trace_context;
+use yunling_domain::RecordingId;
 use yunling_store::attempts::Attempt;
-use yunling_store::requests::{self, Request};
+use yunling_store::trace_contexts;
 use yunling_switch_contract as engine;
 use yunling_switch_contract::{Command, EventKind, HangUpWhy, LegId};
 
-use super::super::sip_trace;
-use super::anchor::Anchor;
 use super::event_log::EventLog;
-use super::finish::{CANCELLED, NEVER_BEGUN};
-use super::leg::Leg;
-use super::recorder;
-use super::registry::{Begun, Live};
-use super::status_outbox::StatusOutbox;
-use super::supervision::{conversation_span, describe, is_passing};
-use super::task::{self, Briefing};
+use super::finish::{self, Undialled};
+use super::program::{self, NotStarted};
+use super::registry::{Live, Registration};
+use super::task::Task;
+use super::{interrupted, recorder};
 use crate::calls::context::CallContext;
 use crate::calls::dispatch::gate::Passed;
 use crate::calls::dispatch::requeue::requeue;
 use crate::calls::engine::event_router::Route;
-use crate::calls::runtime;
 
-/// How long the legs of a conversation that has panicked may take to end.
-const LAST_WORDS: Duration = Duration::from_secs(10);
+/// How long the legs may take to end after a panic.
+const HANG_UP_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Runs one conversation from permit to record.
 pub(crate) async fn supervise(
     context: Arc<CallContext>,
     row: Attempt,
-    passed: Passed,
-    log: EventLog,
-    begun: Begun,
+    passed: Box<Passed>,
+    registration: Registration,
 ) {
     let span = conversation_span(&context, &row).await;
     async move {
-        let (spare, live) = (row.clone(), Arc::clone(&begun.live));
-        let mut route = context.routes.open();
-        let anchor = Anchor::new(context.app.clock().now());
-        sip_trace::open(context.app.sip_traces(), route.owner(), &row.queued, &anchor);
-        let talk = run(Arc::clone(&context), row, passed, log, begun, &mut route);
-        let late = match AssertUnwindSafe(talk).catch_unwind().await {
-            Ok(late) => late,
+        let (live, mut route) = (Arc::clone(&registration.live), context.routes.open());
+        let running = Box::pin(run(&context, &row, &mut route, passed, registration));
+        let ended = AssertUnwindSafe(running).catch_unwind().await;
+        let mut late = None;
+        match ended {
+            Ok(Ok(recording)) => late = recording,
+            Ok(Err(NotStarted::Retry)) => {
+                context.conversations.wait_again(&row.queued.conversation_id, &live);
+                Box::pin(requeue(&context, row.clone())).await;
+            }
+            Ok(Err(NotStarted::Refused(rule, fault))) => {
+                let why = Undialled::Refused(rule.to_owned(), fault);
+                Box::pin(finish::undialled(&context, row.clone(), &live.log, why)).await;
+            }
             Err(panic) => {
                 tracing::error!(
                     panic = describe(&*panic),
                     "a conversation's task panicked: platform fault"
                 );
                 metrics::counter!("yunling_conversation_panics_total").increment(1);
-                let late = end_legs(&context, &spare, &live, &mut route).await;
-                runtime::interrupted::panicked(&context, spare.clone(), &live).await;
-                late
+                late = Box::pin(end_legs(&context, &row, &live, &mut route)).await;
+                Box::pin(interrupted::panicked(&context, row.clone(), &live)).await;
             }
-        };
-        context.conversations.end(&spare.queued.conversation_id, &live);
+        }
+        context.conversations.end(&row.queued.conversation_id, &live);
         if let Some(recording) = late {
-            let account = spare.queued.account.clone();
-            tokio::spawn(recorder::publish_late(context.app.clone(), account, recording, route));
+            tokio::spawn(recorder::publish_late(
+                context.app.clone(),
+                row.queued.account,
+                recording,
+                route,
+            ));
         }
     }
     .instrument(span)
@@ -80,81 +76,20 @@ pub(crate) async fn supervise(
 }
 
 async fn run(
-    context: Arc<CallContext>,
-    row: Attempt,
-    passed: Passed,
-    log: EventLog,
-    begun: Begun,
+    context: &CallContext,
+    row: &Attempt,
     route: &mut Route,
-) -> Option<RecordingId> {
-    let Begun { live, orders, permit: _ } = begun;
-    let (spec, request) = match asked_for(&context.app, &row).await {
-        Ok(asked) => asked,
-        Err(error) if is_passing(&error) => {
-            tracing::warn!(%error, "a conversation was not begun: the database is away");
-            drop(passed);
-            wait_again(&context, row, &live).await;
-            return None;
-        }
-        Err(error) => {
-            tracing::warn!(%error, "a conversation cannot be begun");
-            drop(passed);
-            let why = Undialled::Refused("request_readable".to_owned(), error.code.fault);
-            close_undialled(&context, row, log, why).await;
-            return None;
-        }
-    };
-    let listener = Listener::of(&context.app, &request, &row.queued.conversation_id, spec.masked);
-    let done = live.told.get_or_init(CancellationToken::new);
-    let status_outbox =
-        StatusOutbox::start(context.app.clone(), listener, context.closing.clone(), done);
-    let briefing = Briefing {
-        context: Arc::clone(&context),
-        row,
-        passed,
-        spec,
-        status_outbox,
-        log,
-        live: Arc::clone(&live),
-        orders,
-    };
-    match Box::pin(task::run(briefing, route)).await {
-        task::Ending::Finished(talk, outcome) => runtime::finish::finish(*talk, *outcome).await,
-        task::Ending::NotStarted(row) => {
-            wait_again(&context, *row, &live).await;
-            None
-        }
-    }
+    passed: Box<Passed>,
+    registration: Registration,
+) -> Result<Option<RecordingId>, NotStarted> {
+    // Boxed, so that a call in progress holds no memory for its start and end.
+    let program = Box::pin(program::load(&context.app, &row.queued, &passed)).await?;
+    let mut task = Task::new(context, row, route, passed, program, registration);
+    let outcome = task.run().await?;
+    Ok(Box::pin(task.finish(outcome)).await)
 }
 
-/// The conversation waits as a row again.
-async fn wait_again(context: &CallContext, row: Attempt, live: &Live) {
-    context.conversations.wait_again(&row.queued.conversation_id, live);
-    requeue(context, row).await;
-}
-
-/// What the click asks for.
-pub(super) async fn asked_for(app: &App, row: &Attempt) -> Result<(ClickSpec, Request), AppError> {
-    let unreadable = || AppError::new(INTERNAL).with_detail("the stored request cannot be read");
-    let request = requests::platform_side::get(app.store().reader(), &row.queued.request_id)
-        .await?
-        .ok_or_else(unreadable)?;
-    let spec = serde_json::from_value(request.accepted.spec.clone()).map_err(|error| {
-        tracing::error!(%error, request = %row.queued.request_id, "a stored click cannot be read");
-        unreadable()
-    })?;
-    Ok((spec, request))
-}
-
-/// Why no call is made for a click.
-pub(crate) enum Undialled {
-    /// This rule is in the way.
-    Refused(String, Fault),
-    /// cancelCall came first.
-    Cancelled,
-}
-
-/// Ends a click that no call is made for.
+/// Ends a row that the dispatcher does not dial.
 pub(crate) async fn never_dialled(
     context: Arc<CallContext>,
     row: Attempt,
@@ -162,59 +97,38 @@ pub(crate) async fn never_dialled(
     why: Undialled,
 ) {
     let span = conversation_span(&context, &row).await;
-    async {
-        context.conversations.forget(&row.queued.conversation_id);
-        close_undialled(&context, row, log, why).await;
-    }
-    .instrument(span)
-    .await;
+    context.conversations.forget(&row.queued.conversation_id);
+    finish::undialled(&context, row, &log, why).instrument(span).await;
 }
 
-async fn close_undialled(context: &CallContext, row: Attempt, log: EventLog, why: Undialled) {
-    let now = context.app.clock().now();
-    let ((end, reason), fault, rule) = match why {
-        Undialled::Refused(rule, fault) => (NEVER_BEGUN, fault, Some(rule)),
-        Undialled::Cancelled => (CANCELLED, Fault::Client, None),
-    };
-    if let Some(rule) = &rule {
-        log.emit_of(
-            now,
-            Some(Party::CALLER),
-            EventBody::GateDecided {
-                rule: rule.clone(),
-                allowed: false,
-                from: None,
-                trunks: Vec::new(),
-                route: None,
-            },
-        );
+/// The span of a conversation, a part of the trace in which it was asked for.
+async fn conversation_span(context: &CallContext, attempt: &Attempt) -> Span {
+    let span = tracing::info_span!(
+        "conversation",
+        conversation = %attempt.queued.conversation_id,
+        call = %attempt.queued.call_id,
+        account = %attempt.queued.account,
+        trace_id = Empty,
+        result = Empty,
+        cause = Empty,
+        fault = Empty,
+    );
+    join_trace(context, attempt, &span).await;
+    span
+}
+
+/// Makes a span a part of the trace in which a call was asked for.
+pub(crate) async fn join_trace(context: &CallContext, attempt: &Attempt, span: &Span) {
+    if !trace_context::is_on() {
+        return;
     }
-    log.emit(now, EventBody::TalkFinished { bye_type: end.bye_type, by: end.by });
-    let queued = &row.queued;
-    let side = Side {
-        number: queued.to_number.clone(),
-        shown: queued.to_shown.clone(),
-        line: queued.from_number.clone().unwrap_or_default(),
-    };
-    let caller = Leg::new(Party::CALLER, queued.call_id.clone(), side, None);
-    let leg = LegRecord { rule, ..runtime::finish::undialled(&caller, now, fault, reason) };
-    // An earlier try may have told that the caller is dialled, and have got no further.
-    let Some(seq) = runtime::interrupted::tell_end(context, &row, &leg).await else { return };
-    let facts = ConversationFacts {
-        account: queued.account.clone(),
-        application: queued.application.clone(),
-        conversation: queued.conversation_id.clone(),
-        request: queued.request_id.clone(),
-        ending: end,
-        hangup_reason: reason,
-        bridged_at: None,
-        legs: vec![leg],
-        recording: None,
-        is_masked: false,
-        seq,
-        traceparent: trace_context::current(),
-    };
-    runtime::finish::close(context, &facts, &log.events()).await;
+    let key = attempt.queued.request_id.as_str();
+    let parent = trace_contexts::platform_side::get(context.app.store().reader(), key).await;
+    let parent = parent.unwrap_or_else(|error| {
+        tracing::warn!(%error, "a call's trace begins anew: its context was not read");
+        None
+    });
+    trace_context::adopt(span, parent.as_deref());
 }
 
 /// Ends whatever a conversation that has panicked left up, and its recording. Gives the recording
@@ -264,8 +178,16 @@ async fn end_legs(
     };
     tokio::select! {
         () = all_ended => {}
-        () = tokio::time::sleep(LAST_WORDS) => {}
+        () = tokio::time::sleep(HANG_UP_TIMEOUT) => {}
         () = context.closing.cancelled() => {}
     }
     recording.map(|recording| recording.id)
+}
+
+fn describe(panic: &(dyn std::any::Any + Send)) -> &str {
+    panic
+        .downcast_ref::<&str>()
+        .copied()
+        .or_else(|| panic.downcast_ref::<String>().map(String::as_str))
+        .unwrap_or("a panic without a text")
 }

@@ -39,20 +39,18 @@ impl<Reason: Copy + PartialEq> Timers<Reason> {
 
 #[cfg(test)]
 mod tests {
-    use yunling_domain::notice::TimerReason;
-
     use super::*;
 
     #[tokio::test]
     async fn the_earliest_comes_first_and_re_arming_moves_it() {
         let mut timers = Timers::default();
         let now = Instant::now();
-        timers.arm(TimerReason::Ring, now, 20);
-        timers.arm(TimerReason::NoReply, now, 1);
-        timers.arm(TimerReason::KeyWindow, now, 2);
-        timers.arm(TimerReason::NoReply, now, 40);
-        timers.disarm(TimerReason::KeyWindow);
-        assert_eq!(timers.next().await, TimerReason::Ring);
-        assert_eq!(timers.next().await, TimerReason::NoReply);
+        timers.arm("Ring", now, 20);
+        timers.arm("NoReply", now, 1);
+        timers.arm("KeyWindow", now, 2);
+        timers.arm("NoReply", now, 40);
+        timers.disarm("KeyWindow");
+        assert_eq!(timers.next().await, "Ring");
+        assert_eq!(timers.next().await, "NoReply");
     }
 }

@@ -4,10 +4,10 @@
 
 mod keeper;
 
+use yunling_app::conversations::finish::LegRecord;
 use yunling_app::conversations::sip_trace::{Opening, SipTraces};
 use yunling_app::trunks::TrunkMessage;
 use yunling_domain::call_cause::CallCause;
-use yunling_domain::notice::Outcome;
 use yunling_domain::sip_trace::{Direction, SipMessage, Transport};
 use yunling_domain::{CallId, Fault, Micros};
 use yunling_store::attempts::NewAttempt;
@@ -78,6 +78,6 @@ fn way(direction: engine::TraceDirection) -> Direction {
 }
 
 /// Whether a call is one whose messages somebody will want to see.
-pub(super) fn is_failure(outcome: &Outcome) -> bool {
-    outcome.cause == CallCause::Failed || matches!(outcome.fault, Fault::Trunk | Fault::Platform)
+pub(super) fn is_failure(leg: &LegRecord) -> bool {
+    leg.cause == CallCause::Failed || matches!(leg.fault, Fault::Trunk | Fault::Platform)
 }

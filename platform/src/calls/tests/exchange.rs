@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use parking_lot::Mutex;
 use serde_json::{Value, json};
-use yunling_app::ports::{Conversations, LiveConversation};
+use yunling_app::ports;
+use yunling_app::ports::{ConversationState, Conversations};
 use yunling_app::requests::click_spec::{AdditionSpec, ClickSpec, Side, VoiceNames};
 use yunling_domain::conversation::{Record, Ringback};
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, IdKind, Number, RequestId};
@@ -133,6 +134,32 @@ impl Exchange {
 
     pub(super) fn conversations(&self) -> &dyn Conversations {
         self.rig.app.conversations().expect("the rig has the calls role")
+    }
+
+    /// Command and reply pass through JSON, as they would between nodes.
+    async fn command(
+        &self,
+        account: &AccountId,
+        id: &ConversationId,
+        command: ports::Command,
+    ) -> Result<ports::Reply, ports::CommandError> {
+        let command = serde_json::from_value(json!(command)).expect("a command");
+        let reply = self.conversations().send(account, id, command).await;
+        serde_json::from_value(json!(reply)).expect("a reply")
+    }
+
+    pub(super) async fn cancel(&self, account: &AccountId, id: &ConversationId) {
+        self.command(account, id, ports::Command::Cancel).await.expect("a cancel never fails");
+    }
+
+    pub(super) async fn add(
+        &self,
+        account: &AccountId,
+        id: &ConversationId,
+        spec: AdditionSpec,
+    ) -> Result<CallId, ports::CommandError> {
+        let reply = self.command(account, id, ports::Command::AddParty(Box::new(spec))).await?;
+        Ok(reply.call.expect("the new leg"))
     }
 
     /// Reserves a line and stores a click, as the API does.
@@ -286,8 +313,8 @@ impl Exchange {
     pub(super) async fn shows(
         &self,
         clicked: &Clicked,
-        wanted: impl Fn(&LiveConversation) -> bool,
-    ) -> LiveConversation {
+        wanted: impl Fn(&ConversationState) -> bool,
+    ) -> ConversationState {
         self.rig
             .until("a state of a live conversation", async || {
                 self.conversations().state(&Self::account(), &clicked.conversation).filter(&wanted)

@@ -138,7 +138,7 @@ async fn play(exchange: &Exchange, case: &Case) {
     let account = Exchange::account();
     for step in case.steps {
         match *step {
-            "cancel" => exchange.conversations().cancel(&account, &clicked.conversation),
+            "cancel" => exchange.cancel(&account, &clicked.conversation).await,
             "connected" => {
                 exchange.hears(CALLER, &[CALLEE]).await;
                 exchange.hears(CALLEE, &[CALLER]).await;
@@ -150,8 +150,7 @@ async fn play(exchange: &Exchange, case: &Case) {
                 exchange.hears(THIRD, &[CALLER, CALLEE]).await;
             }
             "add" => {
-                let added =
-                    exchange.conversations().add(&account, &clicked.conversation, third()).await;
+                let added = exchange.add(&account, &clicked.conversation, third()).await;
                 added.unwrap_or_else(|refusal| panic!("{}: {refusal:?}", case.name));
             }
             other => {

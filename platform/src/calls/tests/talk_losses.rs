@@ -79,11 +79,7 @@ async fn a_leg_that_had_left_before_a_crash_keeps_what_it_came_to() {
         let clicked = exchange.click(&plain()).await;
         talks(exchange, &clicked).await;
         let account = Exchange::account();
-        exchange
-            .conversations()
-            .add(&account, &clicked.conversation, third())
-            .await
-            .expect("added");
+        exchange.add(&account, &clicked.conversation, third()).await.expect("added");
         exchange.happens(THIRD, "rings").await;
         exchange.happens(THIRD, "rejects 480").await;
         rows(exchange, &clicked, "a leg that left", |rows| {

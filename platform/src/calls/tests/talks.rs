@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use serde_json::Value;
-use yunling_app::ports::{Busy, ConversationPhase, NotAdded};
+use yunling_app::ports::{Busy, CommandError, ConversationPhase};
 use yunling_app::requests::click_spec::ClickSpec;
 use yunling_domain::ApplicationId;
 use yunling_domain::conversation::{AddRefusal, Record, Ringback, Segment};
@@ -126,7 +126,7 @@ async fn a_minute_before_the_end_all_are_told() {
         let leg = exchange.leg(number).await;
         assert_eq!(exchange.last_play(&leg).await.mode, PlayMode::Over, "{number}");
     }
-    exchange.conversations().cancel(&Exchange::account(), &clicked.conversation);
+    exchange.cancel(&Exchange::account(), &clicked.conversation).await;
     exchange.ended(&clicked).await;
     let story = story(&exchange, &clicked.conversation).await;
     let at = |wanted: fn(&EventBody) -> bool| {
@@ -144,21 +144,21 @@ async fn third_parties_are_taken_one_at_a_time() {
     let exchange = Exchange::open().await;
     let account = Exchange::account();
     let clicked = exchange.click(&plain()).await;
-    let add = |spec| exchange.conversations().add(&account, &clicked.conversation, spec);
-    let refused = |refusal| Err(NotAdded::Refused(refusal));
+    let add = |spec| exchange.add(&account, &clicked.conversation, spec);
+    let refused = |refusal| Err(CommandError::Refused(refusal));
     exchange.leg(CALLER).await;
     assert_eq!(add(third()).await, refused(AddRefusal::NotBridged));
     exchange.happens(CALLER, "answers").await;
     exchange.happens(CALLEE, "answers").await;
     exchange.shows(&clicked, |state| state.phase == ConversationPhase::Connected).await;
     let stranger = yunling_domain::AccountId::new("other");
-    let foreign = exchange.conversations().add(&stranger, &clicked.conversation, third()).await;
-    assert_eq!(foreign, Err(NotAdded::Unknown));
+    let foreign = exchange.add(&stranger, &clicked.conversation, third()).await;
+    assert_eq!(foreign, Err(CommandError::Unknown));
     assert!(exchange.conversations().state(&stranger, &clicked.conversation).is_none());
-    exchange.conversations().cancel(&stranger, &clicked.conversation);
+    exchange.cancel(&stranger, &clicked.conversation).await;
     let closed =
         yunling_app::requests::click_spec::AdditionSpec { callee: side("12306"), ..third() };
-    assert!(matches!(add(closed).await, Err(NotAdded::Busy(Busy::Refused { .. }))));
+    assert!(matches!(add(closed).await, Err(CommandError::Busy(Busy::Refused { .. }))));
     add(third()).await.expect("two are connected");
     assert_eq!(add(third()).await, refused(AddRefusal::AlreadyThree));
     // Those who wait hear music, and who has it called the ringback.
@@ -172,7 +172,7 @@ async fn third_parties_are_taken_one_at_a_time() {
     exchange.hears(CALLER, &[CALLEE]).await;
     exchange.shows(&clicked, |state| state.phase == ConversationPhase::Connected).await;
     add(third()).await.expect("two are left");
-    exchange.conversations().cancel(&account, &clicked.conversation);
+    exchange.cancel(&account, &clicked.conversation).await;
     exchange.ended(&clicked).await;
     assert_eq!(exchange.records(&clicked).await.len(), 4);
 }
@@ -197,8 +197,8 @@ async fn no_leg_goes_out_without_a_line() {
         &side(CALLER),
     );
     assert!(matches!(refused, Err(Busy::Limit(_))), "{refused:?}");
-    let added = exchange.conversations().add(&account, &clicked.conversation, third()).await;
-    assert!(matches!(added, Err(NotAdded::Busy(Busy::Limit(_)))), "{added:?}");
+    let added = exchange.add(&account, &clicked.conversation, third()).await;
+    assert!(matches!(added, Err(CommandError::Busy(Busy::Limit(_)))), "{added:?}");
     // A row whose reservation is gone is ended at once.
     exchange.store(&second, &plain()).await;
     exchange.ended(&second).await;
@@ -236,7 +236,7 @@ async fn no_leg_goes_out_without_a_line() {
 async fn a_click_that_is_cancelled_before_it_starts_dials_nobody() {
     let exchange = Exchange::open().await;
     let clicked = exchange.prepare();
-    exchange.conversations().cancel(&Exchange::account(), &clicked.conversation);
+    exchange.cancel(&Exchange::account(), &clicked.conversation).await;
     exchange.store(&clicked, &plain()).await;
     let talk = exchange.ended(&clicked).await;
     assert_eq!((talk.bye_type.number(), talk.ended_by.as_str()), (0, "api"));
@@ -330,7 +330,7 @@ async fn a_recorded_talk_says_where_its_recording_is() {
     assert_eq!((recording.left, recording.right), (vec![caller.clone()], vec![callee.clone()]));
     exchange.shows(&clicked, |state| state.phase == ConversationPhase::Connected).await;
     let account = Exchange::account();
-    exchange.conversations().add(&account, &clicked.conversation, third()).await.expect("added");
+    exchange.add(&account, &clicked.conversation, third()).await.expect("added");
     let added = exchange.leg(THIRD).await;
     let with_third = |commands: &[Command]| {
         recordings(commands).filter(|recording| recording.right == [callee.clone(), added.clone()])

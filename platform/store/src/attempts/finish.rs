@@ -37,7 +37,7 @@ pub async fn finish_attempt(
 ) -> Result<bool, StoreError> {
     let ended = Entity::update_many()
         .col_expr(Column::State, Expr::value(AttemptState::Ended as i16))
-        .col_expr(Column::EndedAt, Expr::value(ending.ended_at.0))
+        .col_expr(Column::EndedAt, Expr::col(Column::EndedAt).if_null(ending.ended_at.0))
         .col_expr(Column::LeaseUntil, Expr::value(Option::<i64>::None))
         .filter(Column::Id.eq(ending.attempt_id))
         .filter(Column::Account.eq(account.as_str()))

@@ -9,7 +9,7 @@ use yunling_store::{
         platform_side::{Orphaned, claim_due, orphans},
     },
     deliveries,
-    talks::{self, Talk, TalkEnding},
+    talks::{self, Talk},
 };
 
 use crate::{
@@ -37,8 +37,17 @@ async fn join(store: &Store, new: NewAttempt) -> Result<i64, StoreError> {
     write!(store, |tx| attempts::insert_invited(tx, &new, &invite(), lease_until))
 }
 
-async fn finish(store: &Store, tenant: &'static str, end: TalkEnding) -> bool {
-    write!(store, |tx| talks::finish(tx, &account(tenant), &end)).unwrap()
+async fn finish(
+    store: &Store,
+    tenant: &'static str,
+    (end, talk): (attempts::Ending, Talk),
+) -> bool {
+    match write!(store, |tx| attempts::finish_attempt(tx, &account(tenant), &end)) {
+        Ok(false) | Err(StoreError::NotFound(_)) => return false,
+        first => assert!(first.unwrap()),
+    }
+    write!(store, |tx| talks::finish(tx, &account(tenant), &talk)).unwrap();
+    true
 }
 
 fn talk_of(caller: &Attempt) -> Talk {
@@ -125,12 +134,8 @@ async fn a_conversation_ends_exactly_once_with_all_its_legs() {
     let mut deliveries = like.deliveries.clone();
     deliveries[0].conversation_id = Some(caller.queued.conversation_id.clone());
     deliveries[0].seq = 8;
-    let end = TalkEnding {
-        talk: talk_of(&caller),
-        calls,
-        conversation: like.conversation.unwrap(),
-        deliveries,
-    };
+    let talk = talk_of(&caller);
+    let end = (attempts::Ending { calls, deliveries, ended_at: talk.ended_at, ..like }, talk);
     let foreign = account("b");
     assert!(!finish(store, "b", end.clone()).await, "another tenant ends nothing");
     let outcomes = [finish(store, "a", end.clone()).await, finish(store, "a", end).await];

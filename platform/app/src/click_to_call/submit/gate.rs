@@ -61,7 +61,7 @@ pub(crate) fn busy(busy: Busy) -> AppError {
         // Which trunk it is, is the operator's matter.
         Busy::Limit(_) | Busy::Paced(_) => AppError::new(TRUNK_AT_LIMIT).retry_after(LINE_RETRY_S),
         Busy::TrunksDown => AppError::new(ALL_TRUNKS_DOWN),
-        Busy::Refused { code, rule: _ } => AppError::new(code),
+        Busy::Refused { code } => AppError::new(code),
     }
 }
 

@@ -1,10 +1,10 @@
 //! A party is called on another's behalf: greeting, ringback, private prompts, failure. The same for
 //! the callee, whom the caller has called, and for a third party.
 
-use super::leg::{Leg, News};
-use super::room::Room;
-use super::turn::Turn;
-use super::{Connection, DialOptions, Output, Party, Record, Ringback, Segment, Timer, Voices};
+use super::{Record, Ringback, Voices};
+use crate::conversation::core::Core;
+use crate::conversation::leg::LegEvent;
+use crate::conversation::{DialOptions, Party, Segment, Timer};
 
 /// How long promised audio may fail to come before the ringback tone takes its place: longer than a
 /// gateway takes to cut through, shorter than a person wonders.
@@ -17,7 +17,7 @@ pub(super) struct Calling {
     pub(super) host: Party,
     /// Who is called.
     pub(super) party: Party,
-    reach: DialOptions,
+    options: DialOptions,
     voices: Voices,
     record: Record,
     stage: Stage,
@@ -50,17 +50,16 @@ impl Calling {
     /// Begins: greets the host, or dials at once.
     pub(super) fn begin(
         (host, party): (Party, Party),
-        reach: DialOptions,
+        options: DialOptions,
         voices: Voices,
         record: Record,
-        room: &mut Room,
-        turn: &mut Turn<'_>,
+        core: &mut Core,
     ) -> Self {
-        let mut calling = Self { host, party, reach, voices, record, stage: Stage::Greeting };
+        let mut calling = Self { host, party, options, voices, record, stage: Stage::Greeting };
         if voices.greets {
-            room.play(host, Segment::Greeting, turn);
+            core.play(host, Segment::Greeting);
         } else {
-            calling.dial(room, turn);
+            calling.dial(core);
         }
         calling
     }
@@ -75,125 +74,119 @@ impl Calling {
         matches!(self.stage, Stage::Failing)
     }
 
-    fn dial(&mut self, room: &mut Room, turn: &mut Turn<'_>) {
+    fn dial(&mut self, core: &mut Core) {
         self.stage = Stage::Dialling { flows: false };
-        room.add(Leg::dial(self.party, self.reach, turn));
+        core.dial(self.options);
     }
 
-    pub(super) fn on_news(
-        &mut self,
-        from: Party,
-        news: News,
-        room: &mut Room,
-        turn: &mut Turn<'_>,
-    ) -> Called {
+    pub(super) fn on(&mut self, from: Party, event: LegEvent, core: &mut Core) -> Called {
         if from == self.party {
-            return self.on_party(news, room, turn);
+            return self.on_party(event, core);
         }
         if from != self.host {
             return Called::Pending;
         }
-        match (&mut self.stage, news) {
-            (Stage::Greeting, News::Heard(Segment::Greeting)) => {
-                self.dial(room, turn);
+        match (&mut self.stage, event) {
+            (Stage::Greeting, LegEvent::Played(Segment::Greeting, _)) => {
+                self.dial(core);
                 Called::Pending
             }
-            (Stage::Speaking { to_host, .. }, News::Heard(Segment::CallerVoice)) => {
+            (Stage::Speaking { to_host, .. }, LegEvent::Played(Segment::CallerVoice, _)) => {
                 *to_host = false;
                 self.spoken()
             }
-            (Stage::Failing, News::Heard(Segment::BusyTone | Segment::FailVoice)) => Called::Lost,
+            (Stage::Failing, LegEvent::Played(Segment::BusyTone | Segment::FailVoice, _)) => {
+                Called::Lost
+            }
             _ => Called::Pending,
         }
     }
 
-    fn on_party(&mut self, news: News, room: &mut Room, turn: &mut Turn<'_>) -> Called {
-        match (&mut self.stage, news) {
-            (Stage::Dialling { .. }, News::Rings { early_media }) => {
-                room.record(self.record, false, turn);
-                self.ring(early_media, room, turn);
+    fn on_party(&mut self, event: LegEvent, core: &mut Core) -> Called {
+        match (&mut self.stage, event) {
+            (Stage::Dialling { .. }, LegEvent::Rings { early_media }) => {
+                if self.record == Record::FromRinging {
+                    core.record();
+                }
+                self.ring(early_media, core);
                 Called::Pending
             }
-            (Stage::Dialling { flows }, News::EarlyAudio)
+            (Stage::Dialling { flows }, LegEvent::EarlyAudio)
                 if self.voices.ringback == Ringback::PassThrough && !*flows =>
             {
                 *flows = true;
-                turn.disarm(Timer::EarlyAudio(self.party));
-                self.pass_through(room, turn);
+                core.effects.disarm(Timer::EarlyAudio(self.party));
+                core.pass_early_audio(self.party, self.host);
                 Called::Pending
             }
-            (Stage::Dialling { .. }, News::Answered) => {
-                room.record(self.record, true, turn);
-                self.answer(room, turn)
+            (Stage::Dialling { .. }, LegEvent::Answered) => {
+                if self.record != Record::Off {
+                    core.record();
+                }
+                self.answer(core)
             }
-            (Stage::Dialling { flows }, News::Failed) => {
+            (Stage::Dialling { flows }, LegEvent::Failed) => {
                 let heard_why = *flows;
-                self.fail(heard_why, room, turn)
+                self.fail(heard_why, core)
             }
-            (Stage::Speaking { to_party, .. }, News::Heard(Segment::CalleeVoice)) => {
+            (Stage::Speaking { to_party, .. }, LegEvent::Played(Segment::CalleeVoice, _)) => {
                 *to_party = false;
                 self.spoken()
             }
-            (Stage::Speaking { .. }, News::Left) => Called::Lost,
+            (Stage::Speaking { .. }, LegEvent::Left) => Called::Lost,
             _ => Called::Pending,
         }
     }
 
-    fn ring(&mut self, early_media: bool, room: &mut Room, turn: &mut Turn<'_>) {
+    fn ring(&mut self, early_media: bool, core: &mut Core) {
         let tone = match self.voices.ringback {
             Ringback::Custom => Segment::RingbackVoice,
             Ringback::PassThrough => Segment::RingbackTone,
         };
         let flows = matches!(self.stage, Stage::Dialling { flows: true });
-        if flows || room.hears(self.host, tone) {
+        if flows || core.is_playing(self.host, tone) {
             return;
         }
         if early_media && self.voices.ringback == Ringback::PassThrough {
-            turn.arm_once(Timer::EarlyAudio(self.party), EARLY_AUDIO_MS);
+            core.effects.arm_once(Timer::EarlyAudio(self.party), EARLY_AUDIO_MS);
         } else {
-            turn.disarm(Timer::EarlyAudio(self.party));
-            room.play(self.host, tone, turn);
+            core.effects.disarm(Timer::EarlyAudio(self.party));
+            core.play(self.host, tone);
         }
     }
 
     /// The promised audio has not come.
-    pub(super) fn on_silence(&mut self, room: &mut Room, turn: &mut Turn<'_>) {
+    pub(super) fn on_silence(&mut self, core: &mut Core) {
         if matches!(self.stage, Stage::Dialling { flows: false }) {
-            room.play(self.host, Segment::RingbackTone, turn);
+            core.play(self.host, Segment::RingbackTone);
         }
     }
 
-    fn pass_through(&self, room: &mut Room, turn: &mut Turn<'_>) {
-        room.quiet(self.host, turn);
-        let (from, to) = (self.party, self.host);
-        turn.put(Output::Connect(Connection::EarlyAudio { from, to }));
-    }
-
-    fn answer(&mut self, room: &mut Room, turn: &mut Turn<'_>) -> Called {
+    fn answer(&mut self, core: &mut Core) -> Called {
         let flowed = matches!(self.stage, Stage::Dialling { flows: true });
-        self.end_the_music(room, turn);
+        self.end_the_music(core);
         let (to_host, to_party) = (self.voices.caller_voice, self.voices.callee_voice);
         self.stage = Stage::Speaking { to_host, to_party };
         if (to_host || to_party) && flowed {
-            turn.put(Output::Connect(Connection::Apart));
+            core.unbridge();
         }
         // Whoever is done hears silence, never the ringback of somebody who has picked up.
         if to_host {
-            room.play(self.host, Segment::CallerVoice, turn);
+            core.play(self.host, Segment::CallerVoice);
         } else {
-            room.quiet(self.host, turn);
+            core.stop_play(self.host);
         }
         if to_party {
-            room.play(self.party, Segment::CalleeVoice, turn);
+            core.play(self.party, Segment::CalleeVoice);
         }
         self.spoken()
     }
 
     /// Those who wait hear music until the party answers or fails (RESOLUTIONS, greetVoice).
-    fn end_the_music(&self, room: &mut Room, turn: &mut Turn<'_>) {
-        for party in room.up().into_iter().filter(|party| *party != self.host) {
-            if room.hears(party, Segment::HoldMusic) {
-                room.quiet(party, turn);
+    fn end_the_music(&self, core: &mut Core) {
+        for party in core.up().into_iter().filter(|party| *party != self.host) {
+            if core.is_playing(party, Segment::HoldMusic) {
+                core.stop_play(party);
             }
         }
     }
@@ -205,37 +198,37 @@ impl Calling {
         }
     }
 
-    fn fail(&mut self, heard_why: bool, room: &mut Room, turn: &mut Turn<'_>) -> Called {
+    fn fail(&mut self, heard_why: bool, core: &mut Core) -> Called {
         if heard_why {
-            turn.put(Output::Connect(Connection::Apart));
+            core.unbridge();
         }
         self.stage = Stage::Failing;
-        self.end_the_music(room, turn);
+        self.end_the_music(core);
         match self.voices.ringback {
             // The network has said why in its own words.
             Ringback::PassThrough if heard_why => return Called::Lost,
-            Ringback::PassThrough => room.play(self.host, Segment::BusyTone, turn),
-            Ringback::Custom => room.play(self.host, Segment::FailVoice, turn),
+            Ringback::PassThrough => core.play(self.host, Segment::BusyTone),
+            Ringback::Custom => core.play(self.host, Segment::FailVoice),
         }
         Called::Pending
     }
 
     /// The host has left, and another one takes its place: it hears what the host would have. A
     /// greeting is not begun anew, and nobody new is told of a failure.
-    pub(super) fn rehost(&mut self, host: Party, room: &mut Room, turn: &mut Turn<'_>) -> Called {
+    pub(super) fn rehost(&mut self, host: Party, core: &mut Core) -> Called {
         self.host = host;
-        room.quiet(host, turn);
+        core.stop_play(host);
         match &mut self.stage {
             Stage::Greeting => {
-                self.dial(room, turn);
+                self.dial(core);
                 Called::Pending
             }
             Stage::Dialling { flows: true } => {
-                self.pass_through(room, turn);
+                core.pass_early_audio(self.party, self.host);
                 Called::Pending
             }
             Stage::Dialling { flows: false } => {
-                self.ring_again(room, turn);
+                self.ring_again(core);
                 Called::Pending
             }
             Stage::Speaking { to_host, .. } => {
@@ -246,13 +239,13 @@ impl Calling {
         }
     }
 
-    fn ring_again(&self, room: &mut Room, turn: &mut Turn<'_>) {
-        let rings = room.leg(self.party).is_some_and(|leg| leg.rings());
+    fn ring_again(&self, core: &mut Core) {
+        let rings = core.leg(self.party).is_some_and(|leg| leg.rings());
         match self.voices.ringback {
-            Ringback::Custom if rings => room.play(self.host, Segment::RingbackVoice, turn),
+            Ringback::Custom if rings => core.play(self.host, Segment::RingbackVoice),
             Ringback::PassThrough if rings => {
-                turn.disarm(Timer::EarlyAudio(self.party));
-                room.play(self.host, Segment::RingbackTone, turn);
+                core.effects.disarm(Timer::EarlyAudio(self.party));
+                core.play(self.host, Segment::RingbackTone);
             }
             Ringback::Custom | Ringback::PassThrough => {}
         }

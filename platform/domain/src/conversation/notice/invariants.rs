@@ -6,16 +6,18 @@ use proptest::prelude::*;
 use proptest::test_runner::TestCaseError;
 
 use super::*;
+use crate::Micros;
 use crate::contents::KeyRule;
+use crate::conversation::*;
 use crate::event::EventBody;
 use crate::termination::{EndKind, Termination};
 
 /// An observer who sees only what goes in and comes out.
 struct Observer {
     plan: Plan,
-    machine: NoticeMachine,
+    machine: Conversation,
     now: Micros,
-    armed: BTreeMap<TimerReason, Micros>,
+    armed: BTreeMap<Timer, Micros>,
     dials: usize,
     leg_up: bool,
     /// An 18x or an answer has come for any leg.
@@ -35,7 +37,7 @@ type Verdict = Result<(), TestCaseError>;
 impl Observer {
     fn new(plan: Plan) -> Self {
         Self {
-            machine: NoticeMachine::new(plan.clone()),
+            machine: Conversation::notice(plan.clone()),
             plan,
             now: Micros(0),
             armed: BTreeMap::new(),
@@ -68,12 +70,14 @@ impl Observer {
     /// What the input means to somebody who looks on.
     fn note(&mut self, input: &Input) {
         match input {
-            Input::Ringing { .. } if self.leg_up => self.somebody_reached = true,
-            Input::Answered if self.leg_up => {
+            Input::Leg(CALLEE, LegInput::Ringing { .. }) if self.leg_up => {
+                self.somebody_reached = true
+            }
+            Input::Leg(CALLEE, LegInput::Answered) if self.leg_up => {
                 self.somebody_reached = true;
                 self.answered |= !self.hung_up;
             }
-            Input::LegEnded(_) => self.leg_up = false,
+            Input::Leg(CALLEE, LegInput::Ended(_)) => self.leg_up = false,
             Input::Timer(timer) if self.armed.get(timer).is_some_and(|due| *due <= self.now) => {
                 self.armed.remove(timer);
             }
@@ -83,17 +87,17 @@ impl Observer {
 
     fn check(&mut self, output: Output, input: &Input, was_awaiting: bool) -> Verdict {
         match output {
-            Output::Dial { attempt, trunk } => {
+            Output::Dial { attempt, party } => {
                 prop_assert!(!self.leg_up, "dialled while a leg is up");
                 prop_assert!(!self.somebody_reached, "dialled after somebody was reached");
-                prop_assert_eq!(trunk, self.dials);
+                prop_assert_eq!(party, CALLEE);
                 prop_assert_eq!(usize::from(attempt), self.dials);
-                prop_assert!(trunk < self.plan.trunks);
+                prop_assert!(self.dials < self.plan.trunks);
                 self.dials += 1;
                 self.leg_up = true;
                 self.hung_up = false;
             }
-            Output::Play { play, what } => {
+            Output::Play { play, what, .. } => {
                 self.check_media("Play")?;
                 prop_assert_eq!(play, self.last_play + 1);
                 self.last_play = play;
@@ -106,17 +110,17 @@ impl Observer {
                     prop_assert!(self.plan.has_finish_voice);
                 }
             }
-            Output::StopPlay { play } => {
+            Output::StopPlay { play, .. } => {
                 self.check_media("StopPlay")?;
                 prop_assert_eq!(play, self.last_play);
             }
-            Output::AwaitKeys(on) => {
+            Output::AwaitDtmf { on, .. } => {
                 self.check_media("AwaitKeys")?;
                 prop_assert!(self.plan.finish_key.is_some() || self.plan.repeat_key.is_some());
                 prop_assert_ne!(self.awaiting_keys, on, "said twice");
                 self.awaiting_keys = on;
             }
-            Output::HangUp(_) => {
+            Output::HangUp { .. } => {
                 prop_assert!(self.leg_up, "hung up without a leg");
                 prop_assert!(!self.hung_up, "hung up twice");
                 self.hung_up = true;
@@ -127,20 +131,21 @@ impl Observer {
             Output::Disarm(timer) => {
                 prop_assert!(self.armed.remove(&timer).is_some(), "{timer:?} was not armed");
             }
-            Output::Event(EventBody::KeyPressed { key, .. }) => {
-                prop_assert_eq!(input, &Input::Key(key));
+            Output::Event(_, EventBody::KeyPressed { key, .. }) => {
+                prop_assert_eq!(input, &Input::Leg(CALLEE, LegInput::Dtmf(key)));
                 prop_assert!(was_awaiting, "a key counted outside its window");
             }
-            Output::Event(EventBody::PlayStarted { replay, .. }) => {
+            Output::Event(_, EventBody::PlayStarted { replay, .. }) => {
                 self.replays += u8::from(replay);
             }
-            Output::Event(_) => {}
+            Output::Event(..) | Output::Status { .. } => {}
             Output::Finished(outcome) => {
                 prop_assert!(!self.leg_up, "finished while a leg is up");
                 prop_assert!(self.armed.is_empty(), "left armed: {:?}", self.armed);
                 self.check_outcome(&outcome)?;
                 self.outcome = Some(outcome);
             }
+            other => prop_assert!(false, "unexpected {other:?}"),
         }
         Ok(())
     }
@@ -153,14 +158,20 @@ impl Observer {
     }
 
     fn check_outcome(&self, outcome: &Outcome) -> Verdict {
-        prop_assert_eq!(outcome.answered, self.answered);
-        prop_assert_eq!(outcome.result, u8::from(!self.answered));
-        prop_assert_eq!(outcome.reason.is_none(), self.answered);
-        prop_assert_eq!(outcome.termination.is_some(), self.dials > 0);
-        prop_assert_eq!(usize::from(outcome.attempts), self.dials);
-        prop_assert_eq!(outcome.plays, self.contents_played);
-        prop_assert!(!(outcome.answered && outcome.crossed_answer));
-        prop_assert!(outcome.input_key.is_none() || outcome.answered);
+        let verdict = outcome.verdict;
+        let last = outcome.summary.event(verdict.call_cause, verdict.fault);
+        let EventBody::Finished { result, reason, input_key, .. } = last else {
+            panic!("{last:?}")
+        };
+        prop_assert_eq!(result, u8::from(!self.answered));
+        prop_assert_eq!(reason.is_none(), self.answered);
+        prop_assert!(input_key.is_none() || self.answered);
+        prop_assert_eq!(outcome.legs.len(), self.dials.min(1));
+        for leg in &outcome.legs {
+            prop_assert_eq!(leg.answered_at.is_some(), self.answered);
+            prop_assert_eq!(usize::from(leg.attempts), self.dials);
+            prop_assert!(!(self.answered && leg.crossed_answer));
+        }
         Ok(())
     }
 
@@ -173,7 +184,7 @@ impl Observer {
             }
             if self.leg_up && self.hung_up {
                 let kind = if self.answered { EndKind::LocalBye } else { EndKind::Cancelled };
-                self.feed(Input::LegEnded(Termination::new(kind)))?;
+                self.feed(Input::Leg(CALLEE, LegInput::Ended(Termination::new(kind))))?;
                 continue;
             }
             let next = self.armed.iter().min_by_key(|(_, due)| **due).map(|(t, due)| (*t, *due));
@@ -184,12 +195,12 @@ impl Observer {
                 }
                 // only a call that was never started waits for nothing
                 None => {
-                    prop_assert_eq!(self.machine.stage(), StageName::Idle);
+                    prop_assert_eq!(self.dials, 0);
                     self.feed(Input::Start)?;
                 }
             }
         }
-        prop_assert!(false, "it does not end: {:?}", self.machine.stage());
+        prop_assert!(false, "it does not end: {:?}", self.machine);
         Ok(())
     }
 }
@@ -263,16 +274,17 @@ fn terminations() -> impl Strategy<Value = Termination> {
 fn inputs() -> impl Strategy<Value = Input> {
     prop_oneof![
         2 => Just(Input::Start),
-        2 => Just(Input::Trying),
+        2 => Just(Input::Leg(CALLEE, LegInput::Trying)),
         2 => (180_u16..184, any::<bool>())
-            .prop_map(|(code, early_media)| Input::Ringing { code, early_media }),
-        3 => Just(Input::Answered),
-        6 => prop::sample::select(vec!['1', '2', '#', '9', 'A']).prop_map(Input::Key),
-        2 => (0_u32..8, 0_u32..3).prop_map(|(play, mark)| Input::MarkReached { play, mark }),
+            .prop_map(|(code, early_media)| Input::Leg(CALLEE, LegInput::Ringing { code, early_media })),
+        3 => Just(Input::Leg(CALLEE, LegInput::Answered)),
+        6 => prop::sample::select(vec!['1', '2', '#', '9', 'A']).prop_map(|key| Input::Leg(CALLEE, LegInput::Dtmf(key))),
+        2 => (0_u32..8, 0_u32..3).prop_map(|(play, mark)| Input::Leg(CALLEE, LegInput::Mark { play, mark })),
         2 => (0_u32..8, any::<bool>())
-            .prop_map(|(play, completed)| Input::PlayFinished { play, completed }),
-        2 => terminations().prop_map(Input::LegEnded),
-        2 => prop::sample::select(TimerReason::ALL.to_vec()).prop_map(Input::Timer),
+            .prop_map(|(play, completed)| Input::Leg(CALLEE, LegInput::PlayFinished { play, end: if completed { PlayEnd::Completed } else { PlayEnd::Cut } })),
+        2 => terminations().prop_map(|end| Input::Leg(CALLEE, LegInput::Ended(end))),
+        2 => prop::sample::select(scripts::TIMERS.to_vec()).prop_map(Input::Timer),
+        1 => Just(Input::Leg(CALLEE, LegInput::MediaLost { silent_ms: 30_000 })),
         1 => Just(Input::Cancel),
         1 => Just(Input::Shutdown),
     ]
@@ -296,8 +308,12 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
     let beginning = prop::sample::select(vec![
         vec![],
         vec![Input::Start],
-        vec![Input::Start, Input::Answered],
-        vec![Input::Start, Input::Trying, Input::Answered],
+        vec![Input::Start, Input::Leg(CALLEE, LegInput::Answered)],
+        vec![
+            Input::Start,
+            Input::Leg(CALLEE, LegInput::Trying),
+            Input::Leg(CALLEE, LegInput::Answered),
+        ],
     ]);
     (beginning, prop::collection::vec(step, 0..60)).prop_map(|(beginning, steps)| {
         let begun = beginning.into_iter().map(|input| Step::Input { after_ms: 10, input });
@@ -316,9 +332,15 @@ fn play(observer: &mut Observer, steps: Vec<Step>) -> Verdict {
                 observer.now = observer.now.plus_ms(after_ms);
                 let play = observer.last_play;
                 observer.feed(match what {
-                    PlayStep::Mark => Input::MarkReached { play, mark: LAST_CONTENT_MARK },
-                    PlayStep::Completed => Input::PlayFinished { play, completed: true },
-                    PlayStep::Cut => Input::PlayFinished { play, completed: false },
+                    PlayStep::Mark => {
+                        Input::Leg(CALLEE, LegInput::Mark { play, mark: LAST_CONTENT_MARK })
+                    }
+                    PlayStep::Completed => {
+                        Input::Leg(CALLEE, LegInput::PlayFinished { play, end: PlayEnd::Completed })
+                    }
+                    PlayStep::Cut => {
+                        Input::Leg(CALLEE, LegInput::PlayFinished { play, end: PlayEnd::Cut })
+                    }
                 })?;
             }
             Step::NextTimer => {
@@ -350,7 +372,7 @@ proptest! {
         observer.feed(Input::Shutdown)?;
         if observer.leg_up {
             prop_assert!(observer.hung_up);
-            observer.feed(Input::LegEnded(Termination::new(EndKind::Cancelled)))?;
+            observer.feed(Input::Leg(CALLEE, LegInput::Ended(Termination::new(EndKind::Cancelled))))?;
         }
         prop_assert!(observer.outcome.is_some());
     }

@@ -3,6 +3,8 @@
 #![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 
 use super::*;
+use crate::Micros;
+use crate::conversation::*;
 use crate::{EndKind, Termination};
 
 struct Script {
@@ -26,7 +28,7 @@ fn plain() -> Plan {
 
 fn third() -> Addition {
     Addition {
-        reach: DialOptions { ring_ms: 120_000, ..REACH },
+        options: DialOptions { ring_ms: 120_000, ..REACH },
         voices: Voices::default(),
         record: Record::Off,
     }
@@ -292,7 +294,7 @@ fn conversations_go_as_written() {
 }
 
 fn run(script: &Script) {
-    let mut machine = ConversationMachine::new(script.plan.clone());
+    let mut machine = Conversation::click_to_call(script.plan.clone());
     for line in script.lines.lines().map(str::trim) {
         if let Some(way) = line.strip_prefix("0 talk") {
             let to = |input| Input::Leg(Party::CALLER, input);
@@ -307,7 +309,7 @@ fn run(script: &Script) {
         let (ms, input) = step.trim().split_once(' ').unwrap();
         let now = Micros(0).plus_ms(ms.parse().unwrap());
         let outputs = machine.handle(now, read_input(input.trim(), script.addition));
-        let shown: Vec<_> = outputs.iter().map(show).collect();
+        let shown: Vec<_> = outputs.iter().filter_map(show).collect();
         assert_eq!(shown.join(", "), expected.trim(), "{}: {line}", script.name);
     }
 }
@@ -338,10 +340,12 @@ fn read_leg(words: &[&str]) -> LegInput {
             LegInput::Ringing { code: code.parse().unwrap(), early_media: rest == ["media"] }
         }
         ["routed", trunks] => LegInput::Routed { trunks: trunks.parse().unwrap() },
-        ["lost"] => LegInput::MediaLost,
+        ["lost"] => LegInput::MediaLost { silent_ms: 30_000 },
         ["audio"] => LegInput::EarlyAudio,
         ["answered"] => LegInput::Answered,
-        ["played", play] => LegInput::PlayFinished { play: play.parse().unwrap() },
+        ["played", play] => {
+            LegInput::PlayFinished { play: play.parse().unwrap(), end: PlayEnd::Completed }
+        }
         ["ended", kind, code @ ..] => LegInput::Ended(Termination {
             sip_code: code.first().map(|code| code.parse().unwrap()),
             ..Termination::new(serde_json::from_value::<EndKind>((*kind).into()).unwrap())
@@ -358,25 +362,29 @@ fn name_of(value: impl serde::Serialize) -> String {
     serde_json::to_value(value).unwrap().as_str().unwrap().to_owned()
 }
 
-fn show_timer(timer: Timer) -> String {
+pub(in crate::conversation) fn show_timer(timer: Timer) -> String {
     match timer {
         Timer::NoReply(party) => format!("no_reply {party}"),
         Timer::Ring(party) => format!("ring {party}"),
         Timer::EarlyAudio(party) => format!("early_audio {party}"),
+        Timer::KeyWindow => "key_window".to_owned(),
+        Timer::LegEnd => "leg_end".to_owned(),
         Timer::LastMinute => "last_minute".to_owned(),
         Timer::MaxDuration => "max_duration".to_owned(),
     }
 }
 
-fn show(output: &Output) -> String {
-    match output {
+fn show(output: &Output) -> Option<String> {
+    Some(match output {
         Output::Dial { party, attempt } => format!("dial {party} {attempt}"),
         Output::Play { party, play, what } => format!("play {party} {play} {}", name_of(what)),
         Output::StopPlay { party, play } => format!("stop {party} {play}"),
         Output::Announce { party, what } => format!("announce {party} {}", name_of(what)),
-        Output::Connect(Connection::Apart) => "apart".to_owned(),
-        Output::Connect(Connection::EarlyAudio { from, to }) => format!("{from} heard by {to}"),
-        Output::Connect(Connection::Together(parties)) => {
+        Output::Event(_, EventBody::Parted) => "apart".to_owned(),
+        Output::Event(Some(from), EventBody::EarlyAudio { heard_by: to }) => {
+            format!("{from} heard by {to}")
+        }
+        Output::Event(_, EventBody::Connected { parties }) => {
             parties.iter().fold("together".to_owned(), |text, party| format!("{text} {party}"))
         }
         Output::StartRecording => "record".to_owned(),
@@ -388,14 +396,19 @@ fn show(output: &Output) -> String {
         Output::Status { party, status, cause: Some(cause), .. } => {
             format!("{party} {} {}", name_of(status), cause.as_str())
         }
-        Output::TrunkFailed { party, attempt, .. } => format!("{party} trunk-failed {attempt}"),
-        Output::AnswerCrossedCancel(party) => format!("{party} crossed"),
+        Output::Event(Some(party), EventBody::TrunkFailed { trunk: attempt, .. }) => {
+            format!("{party} trunk-failed {attempt}")
+        }
+        Output::Event(Some(party), EventBody::AnswerCrossedCancel) => format!("{party} crossed"),
         Output::Added(party) => format!("added {party}"),
         Output::NotAdded(AddRefusal::NotBridged) => "not-added not_bridged".to_owned(),
         Output::NotAdded(AddRefusal::AlreadyThree) => "not-added already_three".to_owned(),
         Output::NotAdded(AddRefusal::Ended) => "not-added ended".to_owned(),
-        Output::Finished(outcome) => {
-            format!("finished {} {}", outcome.ending.bye_type.number(), name_of(outcome.ending.by))
+        Output::Finished(Outcome { summary: Summary::ClickToCall { ending, .. }, .. }) => {
+            format!("finished {} {}", ending.bye_type.number(), name_of(ending.by))
         }
-    }
+        // The invariants check that listen sets agree with these events.
+        Output::Listen { .. } | Output::Event(..) => return None,
+        Output::Finished(_) | Output::AwaitDtmf { .. } => panic!("unexpected {output:?}"),
+    })
 }

@@ -7,12 +7,14 @@ use proptest::prelude::*;
 use proptest::test_runner::TestCaseError;
 
 use super::*;
+use crate::Micros;
+use crate::conversation::*;
 use crate::{EndKind, Termination};
 
 /// An observer who sees only what goes in and comes out.
 struct Observer {
     plan: Plan,
-    machine: ConversationMachine,
+    machine: Conversation,
     now: Micros,
     armed: BTreeMap<Timer, Micros>,
     legs: BTreeMap<Party, Seen>,
@@ -32,6 +34,7 @@ struct Seen {
     reached: bool,
     is_up: bool,
     last_play: u32,
+    listens_to: Vec<Party>,
     statuses: Vec<CallStatus>,
 }
 
@@ -40,7 +43,7 @@ type Verdict = Result<(), TestCaseError>;
 impl Observer {
     fn new(plan: Plan) -> Self {
         Self {
-            machine: ConversationMachine::new(plan.clone()),
+            machine: Conversation::click_to_call(plan.clone()),
             plan,
             now: Micros(0),
             armed: BTreeMap::new(),
@@ -119,7 +122,12 @@ impl Observer {
             Output::Announce { party, .. } => {
                 self.up(party)?;
             }
-            Output::Connect(connection) => self.check_connection(connection)?,
+            Output::Listen { party, to } => {
+                let leg = self.legs.entry(party).or_default();
+                prop_assert!(leg.is_live && leg.listens_to != to);
+                leg.listens_to = to;
+            }
+            Output::AwaitDtmf { .. } => prop_assert!(false, "keys pass from phone to phone"),
             Output::StartRecording => {
                 prop_assert_eq!(self.recording, None);
                 self.recording = Some(true);
@@ -146,13 +154,14 @@ impl Observer {
                 prop_assert!(leg.statuses.last() < Some(&status), "{:?} {status:?}", leg.statuses);
                 leg.statuses.push(status);
             }
-            Output::TrunkFailed { party, .. } => {
+            Output::Event(Some(party), EventBody::TrunkFailed { .. }) => {
                 let leg = self.legs.entry(party).or_default();
                 prop_assert!(!leg.is_live && !leg.reached);
             }
-            Output::AnswerCrossedCancel(party) => {
+            Output::Event(Some(party), EventBody::AnswerCrossedCancel) => {
                 prop_assert!(!self.legs.entry(party).or_default().is_up);
             }
+            Output::Event(party, event) => self.check_connection(party, &event)?,
             Output::Added(party) => {
                 prop_assert_eq!(usize::from(party.0), self.legs.len());
             }
@@ -168,19 +177,26 @@ impl Observer {
         Ok(leg)
     }
 
-    fn check_connection(&mut self, connection: Connection) -> Verdict {
-        match connection {
-            Connection::Apart => {}
-            Connection::EarlyAudio { from, to } => {
+    fn check_connection(&mut self, party: Option<Party>, event: &EventBody) -> Verdict {
+        let (listeners, speakers) = match (party, event) {
+            (_, EventBody::Parted) => (Vec::new(), Vec::new()),
+            (Some(from), EventBody::EarlyAudio { heard_by }) => {
                 prop_assert!(self.legs[&from].is_live && !self.legs[&from].is_up);
-                self.up(to)?;
+                (vec![*heard_by], vec![from])
             }
-            Connection::Together(parties) => {
+            (_, EventBody::Connected { parties }) => {
                 prop_assert!((2..=3).contains(&parties.len()), "{parties:?} are connected");
-                for party in parties {
-                    self.up(party)?;
-                }
+                (parties.clone(), parties.clone())
             }
+            _ => return Ok(()),
+        };
+        for party in &listeners {
+            self.up(*party)?;
+        }
+        for (party, leg) in self.legs.iter().filter(|(_, leg)| leg.is_live) {
+            let heard =
+                speakers.iter().filter(|other| *other != party && listeners.contains(party));
+            prop_assert!(leg.listens_to.iter().eq(heard), "{party} after {event:?}: {leg:?}");
         }
         Ok(())
     }
@@ -202,7 +218,8 @@ impl Observer {
             prop_assert_eq!(seen.statuses.contains(&CallStatus::Ringing), leg.ring_at.is_some());
             prop_assert!(leg.started_at <= leg.ended_at);
         }
-        let bye = outcome.ending.bye_type;
+        let Summary::ClickToCall { ending, .. } = outcome.summary else { panic!("{outcome:?}") };
+        let bye = ending.bye_type;
         let answered = |party: Party| {
             outcome.legs.iter().any(|leg| leg.party == party && leg.answered_at.is_some())
         };
@@ -236,7 +253,7 @@ impl Observer {
     }
 }
 
-fn reach() -> impl Strategy<Value = DialOptions> {
+fn options() -> impl Strategy<Value = DialOptions> {
     (1..=3_usize).prop_map(|trunks| DialOptions { trunks, ring_ms: 60_000, no_reply_ms: 4_000 })
 }
 
@@ -255,7 +272,7 @@ fn record() -> impl Strategy<Value = Record> {
 
 fn plans() -> impl Strategy<Value = Plan> {
     let max = prop::option::of(prop::sample::select(vec![30_u32, 60, 61, 3_600]));
-    (reach(), reach(), voices(), record(), max).prop_map(
+    (options(), options(), voices(), record(), max).prop_map(
         |(caller, callee, voices, record, max_duration_s)| Plan {
             caller,
             callee,
@@ -290,9 +307,9 @@ fn leg_inputs() -> impl Strategy<Value = LegInput> {
         3 => any::<bool>().prop_map(|early_media| LegInput::Ringing { code: 180, early_media }),
         2 => Just(LegInput::EarlyAudio),
         6 => Just(LegInput::Answered),
-        6 => (1..6_u32).prop_map(|play| LegInput::PlayFinished { play }),
+        6 => (1..6_u32).prop_map(|play| LegInput::PlayFinished { play, end: PlayEnd::Completed }),
         2 => terminations().prop_map(LegInput::Ended),
-        1 => Just(LegInput::MediaLost),
+        1 => Just(LegInput::MediaLost { silent_ms: 30_000 }),
         1 => (1..=3_usize).prop_map(|trunks| LegInput::Routed { trunks }),
     ]
 }
@@ -308,8 +325,8 @@ fn timers() -> impl Strategy<Value = Timer> {
 }
 
 fn inputs() -> impl Strategy<Value = Input> {
-    let additions = (reach(), voices(), record())
-        .prop_map(|(reach, voices, record)| Input::Add(Addition { reach, voices, record }));
+    let additions = (options(), voices(), record())
+        .prop_map(|(options, voices, record)| Input::Add(Addition { options, voices, record }));
     prop_oneof![
         40 => (0..5_u8, leg_inputs()).prop_map(|(party, input)| Input::Leg(Party(party), input)),
         10 => timers().prop_map(Input::Timer),

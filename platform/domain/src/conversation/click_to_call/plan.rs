@@ -1,5 +1,7 @@
 use serde::{Deserialize, Serialize};
 
+use crate::conversation::DialOptions;
+
 /// What a conversation is to do: the request's wishes and the settings in force when it began.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan {
@@ -13,17 +15,6 @@ pub struct Plan {
     pub record: Record,
     /// The longest talk, counted from the first bridge.
     pub max_duration_s: Option<u32>,
-}
-
-/// How a party is reached.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct DialOptions {
-    /// How many trunks may be tried, in order; at least 1.
-    pub trunks: usize,
-    /// How long it may ring, from the INVITE on.
-    pub ring_ms: u32,
-    /// How long a trunk may keep silent before the next one is tried.
-    pub no_reply_ms: u32,
 }
 
 /// What is played round one party's call.
@@ -67,7 +58,7 @@ pub enum Record {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Addition {
     /// How the third party is reached; its `timeout` is the ring time.
-    pub reach: DialOptions,
+    pub options: DialOptions,
     /// What is played round its call.
     pub voices: Voices,
     /// Starts a recording where none runs.

@@ -8,8 +8,10 @@ use crate::{callbacks, cdrs, notices};
 use serde_json::{Value, json};
 use std::sync::atomic::Ordering;
 use yunling_domain::call_cause::CallCause;
+use yunling_domain::conversation::Party;
 use yunling_domain::event::EventBody;
 use yunling_domain::{AccountId, Fault, Termination};
+use yunling_store::attempts::Attempt;
 use yunling_store::calls::CallFilter;
 use yunling_store::deliveries::{DeliveryFilter, DeliveryState, Resend};
 use yunling_store::{PageRequest, attempts};
@@ -35,50 +37,21 @@ async fn submit(world: &World, more: Value) -> (Accepted, Attempt) {
     (accepted, attempt)
 }
 
-fn answered() -> Outcome {
-    Outcome {
-        answered: true,
-        crossed_answer: false,
-        result: 0,
-        reason: None,
-        input_key: Some('1'),
-        cause: CallCause::Completed,
-        fault: Fault::Nobody,
-        termination: Some(Termination::new(yunling_domain::EndKind::LocalBye)),
-        attempts: 1,
-        plays: 1,
-    }
-}
-
-fn never_dialled() -> Outcome {
-    Outcome {
-        answered: false,
-        result: 1,
-        reason: Some(2),
-        input_key: None,
-        cause: CallCause::Failed,
-        fault: Fault::TenantConfiguration,
-        termination: None,
-        attempts: 0,
-        plays: 0,
-        ..answered()
-    }
-}
-
-fn talked(attempt: Attempt) -> AttemptFacts {
+fn talked(attempt: Attempt) -> ConversationFacts {
     let start = attempt.queued.created_at.plus_ms(100);
-    AttemptFacts {
-        started_at: start,
+    let leg = LegRecord {
+        attempts: 1,
         ring_at: Some(start.plus_ms(1_000)),
         answered_at: Some(start.plus_ms(5_000)),
         ended_at: start.plus_ms(15_000),
         trunk: Some("carrier-a".into()),
-        from_number: Some("01080001001".into()),
-        rule: None,
+        line: "01080001001".into(),
         figures: Some(json!({"lost": 0})),
-        traceparent: None,
-        attempt,
-    }
+        cause: CallCause::Completed,
+        termination: Some(Termination::new(yunling_domain::EndKind::LocalBye)),
+        ..LegRecord::undialled(&attempt.queued, Party::FIRST, start, Fault::Nobody)
+    };
+    ConversationFacts::new(attempt, Summary::Notice { input_key: Some('1') }, vec![leg])
 }
 
 fn story(at: Micros) -> Vec<ConversationEvent> {
@@ -95,12 +68,9 @@ async fn an_answered_call_leaves_its_record_its_story_and_one_callback() {
     let conversation = attempt.queued.conversation_id.clone();
 
     let facts = talked(attempt);
-    let events = story(facts.started_at);
-    assert!(super::finish_call(&world.app, facts.clone(), &answered(), &events).await.unwrap());
-    assert!(
-        !super::finish_call(&world.app, facts, &answered(), &events).await.unwrap(),
-        "a second time changes nothing"
-    );
+    let events = story(facts.legs[0].started_at);
+    assert!(finish(&world.app, &facts, &events).await.unwrap());
+    assert!(!finish(&world.app, &facts, &events).await.unwrap(), "a second time changes nothing");
     assert_eq!(world.poke.deliveries.load(Ordering::Relaxed), 1);
 
     let CallView::Ended(record) =
@@ -138,9 +108,15 @@ async fn a_call_that_was_never_dialled_is_told_without_call_id() {
     let world = World::open().await;
     let (accepted, attempt) = submit(&world, json!({"cdrUrl": "https://own.example/x"})).await;
     world.clock.advance_ms(30_000);
-    let facts =
-        AttemptFacts::never_dialled(attempt, world.app.clock().now(), Some("queue_wait".into()));
-    assert!(super::finish_call(&world.app, facts, &never_dialled(), &[]).await.unwrap());
+    let leg = LegRecord::undialled(
+        &attempt.queued,
+        Party::FIRST,
+        world.app.clock().now(),
+        Fault::TenantConfiguration,
+    );
+    let leg = LegRecord { rule: Some("queue_wait".into()), ..leg };
+    let facts = ConversationFacts::new(attempt, Summary::Notice { input_key: None }, vec![leg]);
+    assert!(finish(&world.app, &facts, &[]).await.unwrap());
     let id = format!("msg_{}", accepted.call_id);
     let (delivery, attempts) = callbacks::get(&world.app, &world.caller(), &id).await.unwrap();
     assert_eq!((delivery.caused.url.as_str(), attempts.len()), ("https://own.example/x", 0));
@@ -159,7 +135,7 @@ async fn without_an_address_nothing_is_delivered() {
         .await
         .unwrap();
     let (_, attempt) = submit(&world, json!({})).await;
-    assert!(super::finish_call(&world.app, talked(attempt), &answered(), &[]).await.unwrap());
+    assert!(finish(&world.app, &talked(attempt), &[]).await.unwrap());
     assert_eq!(world.poke.deliveries.load(Ordering::Relaxed), 0);
     let deliveries =
         callbacks::list(&world.app, &world.caller(), &DeliveryFilter::default(), &PAGE)
@@ -177,7 +153,7 @@ async fn the_sample_slip_is_sent_where_the_application_wants_it_and_stamps_are_i
         .replace("notice_url:", "answerime: true\n        notice_url:");
     world.apply(&text).await.unwrap();
     let (accepted, attempt) = submit(&world, json!({})).await;
-    assert!(super::finish_call(&world.app, talked(attempt), &answered(), &[]).await.unwrap());
+    assert!(finish(&world.app, &talked(attempt), &[]).await.unwrap());
     let id = format!("msg_{}", accepted.call_id);
     let (delivery, _) = callbacks::get(&world.app, &world.caller(), &id).await.unwrap();
     let body: Value = serde_json::from_str(&delivery.caused.body).unwrap();
@@ -191,7 +167,7 @@ async fn nobody_sees_or_resends_what_is_another_accounts() {
     let world = World::open().await;
     let (accepted, attempt) = submit(&world, json!({})).await;
     let conversation = attempt.queued.conversation_id.clone();
-    assert!(super::finish_call(&world.app, talked(attempt), &answered(), &[]).await.unwrap());
+    assert!(finish(&world.app, &talked(attempt), &[]).await.unwrap());
     let operator = crate::Operator::proven("test");
     let other = AccountId::new("other");
     let (calls, deliveries) = (

@@ -1,0 +1,125 @@
+//! The end of a notice: its result callback, and its result in a batch or campaign.
+
+use super::{ConversationFacts, Records, RequestResult, cdr};
+use crate::App;
+use crate::callbacks::urls;
+use yunling_domain::batch::{BatchOutcome, NumberResult};
+use yunling_domain::callback::{ResultCallback, ResultFacts, ResultKind};
+use yunling_domain::campaign::{CallFacts, CallResult, Lines};
+use yunling_domain::policy::Rule;
+use yunling_store::calls::Cdr;
+use yunling_store::deliveries::{NewDelivery, UrlSource};
+use yunling_store::requests::NewRequest;
+use yunling_store::{RequestKind, StoreError, campaigns};
+
+pub(super) async fn records(
+    app: &App,
+    facts: &ConversationFacts,
+    mut request: NewRequest,
+    input_key: Option<char>,
+) -> Result<Records, StoreError> {
+    let (row, leg) = (&facts.attempt.queued, &facts.legs[0]);
+    let call = Cdr { input_key: input_key.map(String::from), ..cdr(row, leg, request.kind) };
+    let result = match request.kind {
+        RequestKind::Campaign => {
+            let mut ended = campaign_result(facts, &call);
+            let reader = app.store().reader();
+            if let Some(number) = campaigns::platform_side::briefing(reader, &leg.call).await? {
+                if ended.result == CallResult::Refused
+                    && has_other_caller_id(app, facts, &number.rules.lines)
+                {
+                    ended.result = CallResult::PutBack;
+                }
+                request.userdata = number.userdata.or(request.userdata);
+            }
+            RequestResult::Campaign(ended)
+        }
+        RequestKind::Batch => RequestResult::Batch(BatchOutcome::of(&NumberResult {
+            answered: leg.answered_at.is_some(),
+            reason: call.reason,
+            dialled: leg.attempts > 0,
+            readable: !leg.number.is_empty(),
+            rule: leg.rule.as_deref(),
+        })),
+        RequestKind::Notice | RequestKind::Captcha | RequestKind::Click => RequestResult::Single,
+    };
+    Ok(Records { calls: vec![call], callback: callback(app, facts, &request, input_key), result })
+}
+
+/// Whether the call was refused only because its caller ID was removed, and its campaign has another.
+fn has_other_caller_id(app: &App, facts: &ConversationFacts, lines: &Lines) -> bool {
+    let (row, directory) = (&facts.attempt.queued, app.directory());
+    let rules = [Rule::CallerIdOwned, Rule::CallerIdForApplication].map(|rule| Some(rule.name()));
+    rules.contains(&facts.legs[0].rule.as_deref())
+        && directory.application(&row.account, &row.application).is_some_and(|application| {
+            let mut ids = application.caller_ids.iter().filter(|id| id.allowed_for_application);
+            ids.any(|id| lines.numbers.contains(&id.number.stored()))
+        })
+}
+
+fn campaign_result(facts: &ConversationFacts, call: &Cdr) -> campaigns::Ended {
+    let leg = &facts.legs[0];
+    let result = CallResult::of(&CallFacts {
+        answered: leg.answered_at.is_some(),
+        confirmed: call.input_key.is_some(),
+        reason: call.reason,
+        sip_code: call.sip_code,
+        q850: call.q850,
+        fault: leg.fault,
+        end: leg.termination.as_ref().map(|termination| termination.kind),
+        // After a restore, a row marked as invited may have been dialled.
+        dialled: leg.attempts > 0 || facts.attempt.invited_at.is_some(),
+        rule: leg.rule.as_deref(),
+    });
+    campaigns::Ended {
+        at: leg.started_at,
+        answered_at: leg.answered_at,
+        ended_at: leg.ended_at,
+        talk_s: call.duration_s,
+        result,
+        from_number: Some(leg.line.clone()).filter(|line| !line.is_empty()),
+    }
+}
+
+fn callback(
+    app: &App,
+    facts: &ConversationFacts,
+    request: &NewRequest,
+    input_key: Option<char>,
+) -> Option<NewDelivery> {
+    let (row, leg, directory) = (&facts.attempt.queued, &facts.legs[0], app.directory());
+    let application = directory.application(&row.account, &row.application).map(AsRef::as_ref);
+    let (url, url_source) = urls::resolve(&request.urls, UrlSource::Notice, application)?;
+    let (kind, name) = match request.kind == RequestKind::Captcha {
+        true => (ResultKind::Captcha, "captcha.result"),
+        false => (ResultKind::Notice, "notice.result"),
+    };
+    let body = ResultCallback::new(&ResultFacts {
+        kind,
+        request_id: row.request_id.as_str(),
+        call_id: (leg.attempts > 0).then(|| leg.call.as_str()),
+        app_id: row.application.as_str(),
+        to: &leg.shown,
+        started_at: leg.started_at,
+        ring_at: leg.ring_at,
+        answered_at: leg.answered_at,
+        ended_at: leg.ended_at,
+        reason: leg.cause.reason(),
+        userdata: request.userdata.as_deref(),
+        input_key,
+        zone: directory.account(&row.account).map_or(app.settings().zone.0, |account| account.zone),
+        answerime: application.is_some_and(|application| application.answerime),
+    });
+    Some(NewDelivery {
+        // Derived from the call's ID, so that a call cannot have two.
+        id: format!("msg_{}", leg.call),
+        application: row.application.clone(),
+        conversation_id: Some(row.conversation_id.clone()),
+        seq: 0,
+        kind: name.to_owned(),
+        url,
+        url_source,
+        body: body.to_json(),
+        created_at: leg.ended_at,
+    })
+}

@@ -1,0 +1,179 @@
+//! What every program builds on: legs, plays, listen sets and the recording.
+
+use super::effects::Effects;
+use super::leg::{Leg, LegEvent};
+use super::{
+    Addition, DialOptions, HangUpWhy, Input, LegOutcome, Outcome, Output, Party, Segment, Summary,
+    Timer,
+};
+use crate::call_cause::{LegFacts, Verdict, judge};
+use crate::event::EventBody;
+use crate::{EndKind, Micros, Termination};
+
+/// What a program reacts to.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Event {
+    Start,
+    Leg(Party, LegEvent),
+    Timer(Timer),
+    Add(Addition),
+    /// A cancel or a shutdown. The program must call [`Core::end`].
+    Stop(HangUpWhy),
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Core {
+    pub(super) effects: Effects,
+    /// Indexed by [`Party`].
+    legs: Vec<Leg>,
+    pub(super) bridged_at: Option<Micros>,
+    is_recording: bool,
+    ending: Option<HangUpWhy>,
+}
+
+impl Core {
+    /// Applies an input to the legs. Once the conversation is ending, only commands reach the
+    /// program, so that it can refuse them.
+    pub(super) fn handle(&mut self, now: Micros, input: Input) -> Option<Event> {
+        self.effects.now = now;
+        let event = match input {
+            Input::Start => self.legs.is_empty().then_some(Event::Start)?,
+            Input::Leg(party, input) => {
+                Event::Leg(party, self.with_leg(party, |leg, effects| leg.on(input, effects))??)
+            }
+            Input::Timer(timer) if !self.effects.is_due(timer) => return None,
+            Input::Timer(Timer::NoReply(party)) => {
+                self.hang_up(party, HangUpWhy::NoReply);
+                return None;
+            }
+            Input::Timer(Timer::Ring(party)) => {
+                self.hang_up(party, HangUpWhy::RingTimeout);
+                return None;
+            }
+            Input::Timer(timer) => Event::Timer(timer),
+            Input::Add(addition) => return Some(Event::Add(addition)),
+            Input::Cancel => Event::Stop(HangUpWhy::Requested),
+            Input::Shutdown => Event::Stop(HangUpWhy::PlatformFault),
+        };
+        (!self.is_ending()).then_some(event)
+    }
+
+    fn with_leg<T>(
+        &mut self,
+        party: Party,
+        act: impl FnOnce(&mut Leg, &mut Effects) -> T,
+    ) -> Option<T> {
+        Some(act(self.legs.get_mut(usize::from(party.0))?, &mut self.effects))
+    }
+
+    pub(super) fn leg(&self, party: Party) -> Option<&Leg> {
+        self.legs.get(usize::from(party.0))
+    }
+
+    /// The party that [`Self::dial`] adds next; none if the conversation is full.
+    pub(super) fn next_party(&self) -> Option<Party> {
+        u8::try_from(self.legs.len()).ok().map(Party)
+    }
+
+    /// The legs that are answered and not being hung up.
+    pub(super) fn up(&self) -> Vec<Party> {
+        self.legs.iter().filter(|leg| leg.is_up()).map(Leg::party).collect()
+    }
+
+    pub(super) fn dial(&mut self, options: DialOptions) {
+        let leg = self.next_party().map(|party| Leg::dial(party, options, &mut self.effects));
+        self.legs.extend(leg);
+    }
+
+    pub(super) fn hang_up(&mut self, party: Party, why: HangUpWhy) {
+        self.with_leg(party, |leg, effects| leg.hang_up(why, effects));
+    }
+
+    /// Plays to one leg, in place of its current play.
+    pub(super) fn play(&mut self, party: Party, what: Segment) {
+        self.with_leg(party, |leg, effects| leg.play(what, effects));
+    }
+
+    pub(super) fn stop_play(&mut self, party: Party) {
+        self.with_leg(party, Leg::stop_play);
+    }
+
+    pub(super) fn is_playing(&self, party: Party, what: Segment) -> bool {
+        self.leg(party).is_some_and(|leg| leg.is_playing(what))
+    }
+
+    /// Sets which leg hears which, as `hears(listener, speaker)` says.
+    fn route_audio(&mut self, hears: impl Fn(Party, Party) -> bool) {
+        let parties: Vec<Party> = self.legs.iter().map(Leg::party).collect();
+        for leg in &mut self.legs {
+            let is_heard =
+                |speaker: &Party| *speaker != leg.party() && hears(leg.party(), *speaker);
+            let speakers = parties.iter().copied().filter(is_heard).collect();
+            leg.listen(speakers, &mut self.effects);
+        }
+    }
+
+    /// Stops all plays, and lets the legs that are up hear one another.
+    pub(super) fn bridge(&mut self) {
+        let parties = self.up();
+        parties.iter().for_each(|party| self.stop_play(*party));
+        self.route_audio(|listener, speaker| {
+            parties.contains(&listener) && parties.contains(&speaker)
+        });
+        self.effects.put(Output::Event(None, EventBody::Connected { parties }));
+        self.bridged_at.get_or_insert(self.effects.now);
+    }
+
+    pub(super) fn unbridge(&mut self) {
+        self.route_audio(|_, _| false);
+        self.effects.put(Output::Event(None, EventBody::Parted));
+    }
+
+    /// Lets one leg hear another that has not answered yet.
+    pub(super) fn pass_early_audio(&mut self, from: Party, to: Party) {
+        self.stop_play(to);
+        self.route_audio(|listener, speaker| (listener, speaker) == (to, from));
+        self.effects.emit(from, EventBody::EarlyAudio { heard_by: to });
+    }
+
+    /// Records from now until the conversation ends.
+    pub(super) fn record(&mut self) {
+        if !std::mem::replace(&mut self.is_recording, true) {
+            self.effects.put(Output::StartRecording);
+        }
+    }
+
+    /// Hangs up every leg. The conversation finishes when all of them have ended.
+    pub(super) fn end(&mut self, why: HangUpWhy) {
+        self.ending = Some(why);
+        self.effects.disarm_program_timers();
+        if std::mem::take(&mut self.is_recording) {
+            self.effects.put(Output::StopRecording);
+        }
+        for leg in &mut self.legs {
+            leg.hang_up(why, &mut self.effects);
+        }
+    }
+
+    pub(super) fn is_ending(&self) -> bool {
+        self.ending.is_some()
+    }
+
+    /// The results of all legs, once the conversation is ready to finish.
+    pub(super) fn ended_legs(&self) -> Option<Vec<LegOutcome>> {
+        self.ending?;
+        self.legs.iter().map(Leg::outcome).collect()
+    }
+
+    pub(super) fn finish(&mut self, summary: Summary, legs: Vec<LegOutcome>) {
+        let verdict = match legs.first() {
+            Some(leg) => Verdict { call_cause: leg.cause, fault: leg.fault },
+            None => {
+                let facts = LegFacts { hung_up: self.ending, ..LegFacts::default() };
+                judge(&Termination::new(EndKind::Cancelled), &facts)
+            }
+        };
+        let bridged_at = self.bridged_at;
+        self.effects.put(Output::Finished(Outcome { summary, legs, verdict, bridged_at }));
+    }
+}

@@ -1,0 +1,153 @@
+//! The program of a notice or verification code: dial, play, take keys, hang up.
+//!
+//! Source: RESOLUTIONS, "Voice surface".
+
+mod plan;
+
+pub use plan::Plan;
+
+use super::core::{Core, Event};
+use super::leg::LegEvent;
+use super::{AddRefusal, DialOptions, HangUpWhy, Output, Party, PlayEnd, Segment, Summary, Timer};
+use crate::event::{EventBody, KeyIgnored, KeyMeaning};
+
+/// The mark before the last content. Keys are accepted from there on.
+pub const LAST_CONTENT_MARK: u32 = 1;
+/// How long to wait for the leg's end after a play was cut.
+const LEG_END_MS: u32 = 2_000;
+const CALLEE: Party = Party::FIRST;
+
+#[derive(Debug)]
+pub(super) struct Notice {
+    plan: Plan,
+    /// Plays started, which is also the number of the current one.
+    plays: u32,
+    /// Those that the callee asked for. They do not count towards `times`.
+    replays: u32,
+    accepts_keys: bool,
+    input_key: Option<char>,
+}
+
+impl Notice {
+    pub(super) fn new(plan: Plan) -> Self {
+        Self { plan, plays: 0, replays: 0, accepts_keys: false, input_key: None }
+    }
+
+    pub(super) fn summary(&self) -> Summary {
+        Summary::Notice { input_key: self.input_key }
+    }
+
+    pub(super) fn on(&mut self, event: Event, core: &mut Core) {
+        let Plan { trunks, ring_ms, no_reply_ms, .. } = self.plan;
+        match event {
+            Event::Start if trunks > 0 => core.dial(DialOptions { trunks, ring_ms, no_reply_ms }),
+            Event::Start | Event::Timer(Timer::LegEnd) => core.end(HangUpWhy::PlatformFault),
+            Event::Leg(_, event) => self.on_leg(event, core),
+            Event::Timer(Timer::KeyWindow) => {
+                self.accept_keys(false, core);
+                self.play_or_end(core);
+            }
+            Event::Timer(Timer::MaxDuration) => core.end(HangUpWhy::MaxDuration),
+            Event::Timer(_) => {}
+            Event::Add(_) => core.effects.put(Output::NotAdded(AddRefusal::NotBridged)),
+            Event::Stop(why) => core.end(why),
+        }
+    }
+
+    fn on_leg(&mut self, event: LegEvent, core: &mut Core) {
+        match event {
+            LegEvent::Answered => {
+                core.effects.arm(Timer::MaxDuration, self.plan.max_duration_ms);
+                self.play_or_end(core);
+            }
+            LegEvent::Mark(LAST_CONTENT_MARK) if self.input_key.is_none() => {
+                self.accept_keys(self.plan.listens(), core);
+            }
+            LegEvent::Played(what, end) => self.on_played(what, end == PlayEnd::Completed, core),
+            LegEvent::Dtmf(key) => self.on_key(key, core),
+            LegEvent::Left | LegEvent::Failed => core.end(HangUpWhy::Normal),
+            // A callee who only listens may send no media.
+            LegEvent::MediaLost { .. }
+            | LegEvent::Mark(_)
+            | LegEvent::Rings { .. }
+            | LegEvent::EarlyAudio => {}
+        }
+    }
+
+    fn on_played(&mut self, what: Segment, completed: bool, core: &mut Core) {
+        core.effects.emit(CALLEE, EventBody::PlayFinished { play: self.plays, completed });
+        if !completed {
+            // Most likely the callee has hung up.
+            self.accepts_keys = false;
+            core.effects.arm(Timer::LegEnd, LEG_END_MS);
+        } else if what == Segment::FinishVoice {
+            core.end(HangUpWhy::Normal);
+        } else if self.plan.listens() {
+            // The window opens even if the mark was lost.
+            self.accept_keys(true, core);
+            core.effects.arm(Timer::KeyWindow, self.plan.key_window_ms);
+        } else {
+            self.play_or_end(core);
+        }
+    }
+
+    fn on_key(&mut self, key: char, core: &mut Core) {
+        let meaning = match self.meaning(key) {
+            Ok(meaning) => meaning,
+            Err(why) => return core.effects.emit(CALLEE, EventBody::KeyIgnored { key, why }),
+        };
+        core.effects.emit(CALLEE, EventBody::KeyPressed { key, meaning });
+        core.stop_play(CALLEE);
+        core.effects.disarm(Timer::KeyWindow);
+        self.accept_keys(false, core);
+        self.input_key = (meaning == KeyMeaning::Finish).then_some(key);
+        match meaning {
+            KeyMeaning::Repeat => self.play(Segment::Contents, true, core),
+            KeyMeaning::Finish if self.plan.has_finish_voice => {
+                self.play(Segment::FinishVoice, false, core)
+            }
+            KeyMeaning::Finish => core.end(HangUpWhy::Normal),
+        }
+    }
+
+    fn meaning(&self, key: char) -> Result<KeyMeaning, KeyIgnored> {
+        if !self.accepts_keys {
+            Err(KeyIgnored::OutsideWindow)
+        } else if self.plan.finish_key.is_some_and(|rule| rule.matches(key)) {
+            Ok(KeyMeaning::Finish)
+        } else if !self.plan.repeat_key.is_some_and(|rule| rule.matches(key)) {
+            Err(KeyIgnored::NoMatch)
+        } else if self.plays >= u32::from(self.plan.max_plays) {
+            Err(KeyIgnored::NoMorePlays)
+        } else {
+            Ok(KeyMeaning::Repeat)
+        }
+    }
+
+    fn accept_keys(&mut self, on: bool, core: &mut Core) {
+        if std::mem::replace(&mut self.accepts_keys, on) != on {
+            core.effects.put(Output::AwaitDtmf { party: CALLEE, on });
+        }
+    }
+
+    fn play_or_end(&mut self, core: &mut Core) {
+        let Plan { times, max_plays, .. } = self.plan;
+        if self.plays - self.replays < u32::from(times) && self.plays < u32::from(max_plays) {
+            self.play(Segment::Contents, false, core);
+        } else {
+            core.end(HangUpWhy::Normal);
+        }
+    }
+
+    fn play(&mut self, what: Segment, replay: bool, core: &mut Core) {
+        self.plays += 1;
+        self.replays += u32::from(replay);
+        core.effects.emit(CALLEE, EventBody::PlayStarted { play: self.plays, what, replay });
+        core.play(CALLEE, what);
+    }
+}
+
+#[cfg(test)]
+mod invariants;
+#[cfg(test)]
+mod scripts;

@@ -1,0 +1,162 @@
+//! Loads the program that a row's request asks for, with its prompts.
+
+use std::sync::Arc;
+
+use serde::de::DeserializeOwned;
+use yunling_app::campaigns::brief::{self, Brief};
+use yunling_app::compliance::callee_caps::{self, CapCheck};
+use yunling_app::conversations::status_callbacks::Listener;
+use yunling_app::requests::click_spec::{ClickSpec, Side, VoiceNames};
+use yunling_app::{App, AppError, media};
+use yunling_domain::conversation::{
+    Conversation, DialOptions, Ringback, Voices, click_to_call, notice,
+};
+use yunling_domain::error_code::{DATABASE_UNAVAILABLE, INTERNAL, OVERLOADED, SHUTTING_DOWN};
+use yunling_domain::{Fault, policy};
+use yunling_store::RequestKind;
+use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::requests::{self, NewRequest, Request};
+
+use super::playback::Prompts;
+use crate::calls::dispatch::gate::Passed;
+
+pub(super) struct Program {
+    pub(super) machine: Conversation,
+    pub(super) prompts: Prompts,
+    /// The second leg, if there is one.
+    pub(super) callee: Option<Side>,
+    /// Checked in the transaction that marks the first leg as invited.
+    pub(super) cap: Option<CapCheck>,
+    /// Where status callbacks go.
+    pub(super) listener: Option<Listener>,
+    pub(super) is_masked: bool,
+}
+
+/// Why a conversation's first leg was not dialled.
+pub(super) enum NotStarted {
+    /// The database is unavailable: the row goes back into the queue.
+    Retry,
+    /// By this rule.
+    Refused(&'static str, Fault),
+}
+
+pub(super) async fn load(
+    app: &App,
+    row: &NewAttempt,
+    passed: &Passed,
+) -> Result<Program, NotStarted> {
+    let loaded = async {
+        let request = requests::get(app.store().reader(), &row.account, &row.request_id).await?;
+        let request =
+            request.ok_or_else(|| AppError::new(INTERNAL).with_detail("the request is missing"))?;
+        match request.accepted.kind {
+            RequestKind::Click => click_to_call(app, row, passed, &request).map(Ok),
+            RequestKind::Notice
+            | RequestKind::Captcha
+            | RequestKind::Batch
+            | RequestKind::Campaign => notice(app, row, passed, request.accepted).await,
+        }
+    };
+    match loaded.await {
+        Ok(program) => program.map_err(|rule| NotStarted::Refused(rule, Fault::Client)),
+        Err(error) => {
+            tracing::warn!(%error, "failed to start a conversation");
+            if [DATABASE_UNAVAILABLE, OVERLOADED, SHUTTING_DOWN].contains(&error.code) {
+                return Err(NotStarted::Retry);
+            }
+            let rule = if row.lane == AttemptLane::Talk {
+                "request_readable"
+            } else {
+                "contents_renderable"
+            };
+            Err(NotStarted::Refused(rule, error.code.fault))
+        }
+    }
+}
+
+pub(super) fn spec<T: DeserializeOwned>(request: &NewRequest) -> Result<T, AppError> {
+    T::deserialize(&request.spec).map_err(|error| {
+        AppError::new(INTERNAL).with_detail(format!("invalid stored request: {error}"))
+    })
+}
+
+/// The inner error is the rule that withholds the call.
+async fn notice(
+    app: &App,
+    row: &NewAttempt,
+    passed: &Passed,
+    request: NewRequest,
+) -> Result<Result<Program, &'static str>, AppError> {
+    let (kind, mut cap) = (request.kind, None);
+    let spec = if kind == RequestKind::Campaign {
+        match brief::run(app, row, request.spec).await? {
+            Brief::Say(spec) => spec,
+            Brief::Withhold(rule) => return Ok(Err(rule)),
+        }
+    } else {
+        // The do-not-call list and the caps may have changed while the row waited.
+        if let Some(account) = app.directory().account(&row.account) {
+            let callee =
+                callee_caps::gather(app, account, kind, &passed.to, app.clock().now()).await?;
+            if let Err((_, rule)) = policy::ask_of_callee(callee) {
+                return Ok(Err(rule.name()));
+            }
+            cap = CapCheck::of(account, kind, &passed.to);
+        }
+        spec(&request)?
+    };
+    let mut rendered = media::render(app, &passed.application, &spec).await?;
+    if kind == RequestKind::Captcha {
+        media::render::introduce_code(app, &spec, &mut rendered);
+    }
+    let calls = &app.settings().calls;
+    let machine = Conversation::notice(notice::Plan {
+        ring_ms: calls.ring_ms,
+        no_reply_ms: calls.no_reply_ms,
+        max_duration_ms: calls.max_duration_ms,
+        key_window_ms: calls.key_window_ms,
+        max_plays: calls.max_plays,
+        ..notice::Plan::new(&spec, passed.trunks.len())
+    });
+    let prompts = Prompts::Rendered(rendered);
+    Ok(Ok(Program { machine, prompts, callee: None, cap, listener: None, is_masked: false }))
+}
+
+fn click_to_call(
+    app: &App,
+    row: &NewAttempt,
+    passed: &Passed,
+    request: &Request,
+) -> Result<Program, AppError> {
+    let spec: ClickSpec = spec(&request.accepted)?;
+    let calls = &app.settings().calls;
+    let options = DialOptions { trunks: 1, ring_ms: calls.ring_ms, no_reply_ms: calls.no_reply_ms };
+    Ok(Program {
+        machine: Conversation::click_to_call(click_to_call::Plan {
+            caller: options,
+            callee: options,
+            voices: voices(&spec.voices, spec.ringback),
+            record: spec.record,
+            max_duration_s: spec.max_duration_s,
+        }),
+        prompts: Prompts::Named {
+            application: Arc::clone(&passed.application),
+            names: spec.voices,
+            last_minute: spec.last_minute_voice,
+        },
+        callee: Some(spec.callee),
+        cap: None,
+        listener: Listener::of(app, request, &row.conversation_id, spec.masked),
+        is_masked: spec.masked,
+    })
+}
+
+/// Which prompts a call has, as the state machine needs to know.
+pub(super) fn voices(names: &VoiceNames, ringback: Ringback) -> Voices {
+    Voices {
+        greets: names.greet.is_some(),
+        ringback,
+        caller_voice: names.caller.is_some(),
+        callee_voice: names.callee.is_some(),
+    }
+}
