@@ -49,8 +49,9 @@ pub(super) fn normalise(text: &str) -> Result<Digits, NumberError> {
 }
 
 /// Direction marks, zero-width characters and the like, which come with numbers copied from a phone.
+/// U+202E is excluded: it displays the digits in reverse order.
 pub(crate) fn is_invisible(c: char) -> bool {
-    matches!(c, '\u{AD}' | '\u{200B}'..='\u{200F}' | '\u{202A}'..='\u{202E}' | '\u{2060}'..='\u{2069}' | '\u{FEFF}')
+    matches!(c, '\u{AD}' | '\u{200B}'..='\u{200F}' | '\u{202A}'..='\u{202D}' | '\u{2060}'..='\u{2069}' | '\u{FEFF}')
 }
 
 /// Full-width and typographic forms to ASCII.
