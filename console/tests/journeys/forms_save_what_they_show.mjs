@@ -42,7 +42,8 @@ export default async ({ api, open, signIn, picture }) => {
   assert.deepEqual(definition.contents.map(({ type, content }) => [type, content]), [["money", "222"]]);
   assert.deepEqual(definition.windows, [{ days: ["tue"], from: "18:00", to: "20:00" }]);
 
-  await page.goto("/agents/new");
+  await page.goto("/agents");
+  await page.getByRole("link", { name: "新建" }).first().click();
   await field("number").fill("2001");
   const skills = group("技能").locator("input");
   for (const [n, [name, level]] of [["support", "1"], ["sales", "3"], ["sales", "7"]].entries()) {
@@ -62,7 +63,8 @@ export default async ({ api, open, signIn, picture }) => {
   await submit();
   assert.deepEqual((await api("/api/v1/agents/2001")).document.skills, { billing: 7, sales: 3 });
 
-  await page.goto("/flows/new");
+  await page.goto("/flows");
+  await page.getByRole("link", { name: "新建" }).first().click();
   await field("name").fill("hotline");
   const steps = group("步骤").locator("> ul > li > .bare input");
   for (const [n, [name, kind]] of [["menu", "menu"], ["bye", "hang_up"]].entries()) {

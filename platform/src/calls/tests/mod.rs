@@ -212,17 +212,18 @@ async fn a_sub_accounts_calls_count_as_those_of_the_account_above_it() {
     };
     let limits = rig::Limits { notices_wait_s: 1, ..rig::Limits::default() };
     let rig = Rig::start_with(Script::new(never_answered), limits).await;
+    let application = "2".repeat(32);
     let part = serde_json::json!({
         "sid": "part",
         "parent": rig::ACCOUNT,
         "caller_ids": [{ "number": "01080001001", "trunks": ["carrier-a"] }],
-        "applications": [{ "sid": rig::APPLICATION }],
+        "applications": [{ "sid": application }],
     });
     let family = format!("\"accounts\":[{part},{{\"limits\":{{\"max_calls\":1}},");
     rig.change("\"accounts\":[{", &family).await;
     rig.submit("13800100001").await;
     rig.script.wait_for_dials(1).await;
-    let waits = rig.submit_as("part", "13800100002").await;
+    let waits = rig.submit_as("part", &application, "13800100002").await;
     let part = AccountId::new("part");
     let record = rig
         .until("the record of a call that waited", async || {

@@ -260,13 +260,13 @@ impl Rig {
     }
 
     pub(super) async fn submit(&self, to: &str) -> CallId {
-        self.submit_as(ACCOUNT, to).await
+        self.submit_as(ACCOUNT, APPLICATION, to).await
     }
 
     /// The same as another account, which has an application of that name too.
-    pub(super) async fn submit_as(&self, account: &str, to: &str) -> CallId {
+    pub(super) async fn submit_as(&self, account: &str, application: &str, to: &str) -> CallId {
         let body = json!({
-            "appid": APPLICATION,
+            "appid": application,
             "to": to,
             "contents": [{ "type": "digits", "content": "12" }],
             "times": 1,
