@@ -150,6 +150,8 @@ impl Node {
             let poked = Arc::clone(&node.pokes.deliveries);
             let workers = Workers::start(node.app.clone(), poked).await;
             node.workers = Some(workers.context("the workers cannot start")?);
+        } else if roles.calls {
+            yunling_workers::prepare(&node.app).await.context("cannot start the job queues")?;
         }
         node.start_chores(mint);
         node.start_upkeep();

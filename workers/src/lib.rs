@@ -14,8 +14,8 @@ use yunling_store::StoreError;
 pub use delivery::{Deliveries, DeliverySettings, callback_refusal};
 
 use delivery::FarWakes;
-use jobs::{Desk, Jobs};
-pub use jobs::{page, tables};
+use jobs::{JobContext, Jobs};
+pub use jobs::{page, prepare, run_feeds, tables};
 
 /// The running `workers` role of a node.
 #[derive(Debug)]
@@ -32,8 +32,8 @@ impl Workers {
     /// operator.
     pub async fn start(app: App, poked: Arc<Notify>) -> Result<Self, StoreError> {
         let (far, far_wakes) = FarWakes::channel();
-        let desk = Desk::new(app.clone(), Arc::clone(&poked));
-        let jobs = Jobs::start(desk, far_wakes).await?;
+        let context = JobContext::new(app.clone(), Arc::clone(&poked));
+        let jobs = Jobs::start(context, far_wakes).await?;
         let settings = DeliverySettings::of(&app);
         let deliveries = Deliveries::start_with(app, poked, &settings, far)?;
         Ok(Self { deliveries, jobs })

@@ -22,7 +22,7 @@ use yunling_switch_contract::Engine;
 
 use cluster::{commands, limits, recovery, takeover};
 use context::CallContext;
-use dispatch::{admission, dispatcher, feeder, gate};
+use dispatch::{admission, dispatcher, gate, halted};
 pub(crate) use engine::event_router::EventRouter;
 pub(crate) use trunks::TrunkMonitor;
 pub(crate) use trunks::trunk::plan as trunk_plan;
@@ -46,7 +46,7 @@ pub(crate) struct Calls {
     keeper: tokio::task::JoinHandle<()>,
     commands: tokio::task::JoinHandle<()>,
     feeding: tokio::task::JoinHandle<()>,
-    campaigning: tokio::task::JoinHandle<()>,
+    halting: tokio::task::JoinHandle<()>,
     takeover: tokio::task::JoinHandle<()>,
     sharing: tokio::task::JoinHandle<()>,
     keeping: sip_trace::Keeping,
@@ -71,7 +71,7 @@ impl Calls {
         let monitor = TrunkMonitor::new(app.clone());
         routes.tell_of_trunks(monitor.clone());
         let keeper = tokio::spawn(trunks::keep(app.clone(), Arc::clone(&engine)));
-        let halted = Arc::<feeder::Halted>::default();
+        let halted = Arc::<halted::Halted>::default();
         let (traces, keeping) = sip_trace::Keeper::start(app.clone());
         let gate = gate::Gate {
             app: app.clone(),
@@ -115,9 +115,8 @@ impl Calls {
                 dispatcher.run().await;
             }
         });
-        let campaigning =
-            tokio::spawn(feeder::run_campaigns(app.clone(), Arc::clone(&halted), draining.clone()));
-        let feeding = tokio::spawn(feeder::run(app, halted, draining.clone()));
+        let feeding = tokio::spawn(yunling_workers::run_feeds(app.clone(), draining.clone()));
+        let halting = tokio::spawn(halted.watch(app));
         Self {
             draining,
             closing,
@@ -127,7 +126,7 @@ impl Calls {
             keeper,
             commands,
             feeding,
-            campaigning,
+            halting,
             takeover,
             sharing,
             keeping,
@@ -146,7 +145,6 @@ impl Calls {
         self.draining.cancel();
         let _ = self.dispatcher.await;
         let _ = self.feeding.await;
-        let _ = self.campaigning.await;
         self.running.close();
         if tokio::time::timeout(patience, self.running.wait()).await.is_err() {
             tracing::warn!(calls = self.running.len(), "ending the calls that are still up");
@@ -159,6 +157,7 @@ impl Calls {
         self.takeover.abort();
         self.sharing.abort();
         self.keeper.abort();
+        self.halting.abort();
         self.commands.abort();
         self.keeping.stop(LAST_TRACES).await;
     }
@@ -168,7 +167,7 @@ async fn recover(context: Arc<CallContext>, stock_taken: tokio::sync::oneshot::S
     let interrupted = loop {
         let stock = async {
             limits::look(&context).await?;
-            feeder::look(&context.app, &context.halted).await?;
+            context.halted.refresh(&context.app).await?;
             recovery::take_stock(&context).await
         };
         match stock.await {

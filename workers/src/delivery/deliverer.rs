@@ -42,7 +42,8 @@ struct Ended {
     id: String,
     /// None where the receiver was not asked.
     answered: Option<bool>,
-    due_again: Option<Micros>,
+    /// The endpoint and the time of the next attempt.
+    due_again: Option<(i64, Micros)>,
 }
 
 /// The state of the task.
@@ -233,8 +234,8 @@ impl Deliverer {
             Ok((task, ended)) => {
                 self.tasks.remove(&task);
                 self.lanes.leave(&ended.id, ended.answered);
-                if let Some(at) = ended.due_again {
-                    self.wakes.add(at, self.app.clock().now());
+                if let Some((endpoint, at)) = ended.due_again {
+                    self.wakes.add(endpoint, at, self.app.clock().now());
                 }
             }
             Err(error) => {
@@ -333,7 +334,7 @@ async fn attempt(by: Means, mut delivery: Delivery) -> Ended {
     Ended {
         id: record.delivery.caused.id,
         answered: (outcome != Outcome::Unsigned).then_some(report.answered),
-        due_again: written.ok().flatten(),
+        due_again: written.ok().flatten().map(|at| (record.delivery.endpoint_id, at)),
     }
 }
 

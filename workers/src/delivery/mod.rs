@@ -33,7 +33,7 @@ use sender::Sender;
 use wakes::Wakes;
 
 pub use guard::callback_refusal;
-pub(crate) use wakes::FarWakes;
+pub(crate) use wakes::{FarWake, FarWakes};
 
 /// How deliveries are made.
 #[derive(Debug, Clone)]

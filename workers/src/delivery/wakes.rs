@@ -14,19 +14,26 @@ const GRAIN_US: i64 = 50_000;
 /// Far instants that may wait to be stored. Where there is no room the sweep finds the delivery.
 const FAR_QUEUE: usize = 4_096;
 
+/// An endpoint has a retry due at this second.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct FarWake {
+    pub(crate) endpoint: i64,
+    pub(crate) second: i64,
+}
+
 /// Takes far instants to where they are stored, whole seconds, rounded up.
 #[derive(Debug, Clone)]
-pub(crate) struct FarWakes(mpsc::Sender<i64>);
+pub(crate) struct FarWakes(mpsc::Sender<FarWake>);
 
 impl FarWakes {
     /// A queue and its other end.
-    pub(crate) fn channel() -> (Self, mpsc::Receiver<i64>) {
+    pub(crate) fn channel() -> (Self, mpsc::Receiver<FarWake>) {
         let (sender, receiver) = mpsc::channel(FAR_QUEUE);
         (Self(sender), receiver)
     }
 
-    fn add(&self, at: Micros) {
-        if self.0.try_send(ceil_second(at)).is_err() {
+    fn add(&self, endpoint: i64, at: Micros) {
+        if self.0.try_send(FarWake { endpoint, second: ceil_second(at) }).is_err() {
             metrics::counter!("yunling_delivery_wakes_dropped_total").increment(1);
         }
     }
@@ -50,11 +57,11 @@ impl Wakes {
     }
 
     /// A delivery is due again at `at`.
-    pub(crate) fn add(&mut self, at: Micros, now: Micros) {
+    pub(crate) fn add(&mut self, endpoint: i64, at: Micros, now: Micros) {
         if at.ms_since(now) <= NEAR_MS {
             self.near.insert((at.0 + GRAIN_US - 1).div_euclid(GRAIN_US) * GRAIN_US);
         } else {
-            self.far.add(at);
+            self.far.add(endpoint, at);
         }
     }
 
@@ -79,10 +86,10 @@ mod tests {
         let now = Micros(1_000_000_000_000_000);
         assert_eq!(wakes.wait_ms(now), None);
         for wait_ms in [5_000, 1_010, 1_020, 60_000, 60_001, 300_000] {
-            wakes.add(now.plus_ms(wait_ms), now);
+            wakes.add(1, now.plus_ms(wait_ms), now);
         }
-        assert_eq!(stored.try_recv().unwrap(), 1_000_000_061, "rounded up");
-        assert_eq!(stored.try_recv().unwrap(), 1_000_000_300, "whole already");
+        assert_eq!(stored.try_recv().unwrap().second, 1_000_000_061, "rounded up");
+        assert_eq!(stored.try_recv().unwrap().second, 1_000_000_300, "whole already");
         assert!(stored.try_recv().is_err());
         assert_eq!(wakes.wait_ms(now), Some(1_050), "never before one is due");
         assert_eq!(wakes.wait_ms(now.plus_ms(1_049)), Some(1));
@@ -96,7 +103,7 @@ mod tests {
         let (far, mut stored) = FarWakes::channel();
         let mut wakes = Wakes::new(far);
         for second in 0..FAR_QUEUE as i64 + 10 {
-            wakes.add(Micros(0).plus_ms(100_000 + second * 1_000), Micros(0));
+            wakes.add(1, Micros(0).plus_ms(100_000 + second * 1_000), Micros(0));
         }
         let mut count = 0;
         while stored.try_recv().is_ok() {

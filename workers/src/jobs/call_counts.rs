@@ -6,11 +6,11 @@ use serde::{Deserialize, Serialize};
 use yunling_app::cdrs;
 use yunling_store::StoreError;
 
-use super::desk::Desk;
+use super::context::JobContext;
 use super::worker::Job;
 
 /// Carries nothing.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct CallCounts {}
 
 impl Job for CallCounts {
@@ -18,8 +18,8 @@ impl Job for CallCounts {
     const EVERY_S: Option<u32> = Some(60);
     const POLL: Duration = Duration::from_secs(1);
 
-    async fn run(self, desk: Desk) -> Result<(), StoreError> {
-        let counted = cdrs::count(desk.app()).await?;
+    async fn run(self, context: JobContext) -> Result<(), StoreError> {
+        let counted = cdrs::count(context.app()).await?;
         tracing::debug!(counted, "calls were added up");
         Ok(())
     }

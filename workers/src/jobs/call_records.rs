@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 use yunling_app::{campaigns, cdrs, system};
 use yunling_store::StoreError;
 
-use super::desk::Desk;
+use super::context::JobContext;
 use super::worker::Job;
 
 /// Carries nothing.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct CallRecords {}
 
 impl Job for CallRecords {
@@ -19,14 +19,14 @@ impl Job for CallRecords {
     const EVERY_S: Option<u32> = Some(600);
     const POLL: Duration = Duration::from_secs(1);
 
-    async fn run(self, desk: Desk) -> Result<(), StoreError> {
-        let cancelled = system::cancel_leftovers(desk.app()).await?;
+    async fn run(self, context: JobContext) -> Result<(), StoreError> {
+        let cancelled = system::cancel_leftovers(context.app()).await?;
         if cancelled > 0 {
             tracing::info!(cancelled, "what deleted accounts had left unfinished was cancelled");
         }
-        let calls = cdrs::expire(desk.app()).await?;
+        let calls = cdrs::expire(context.app()).await?;
         // After their calls' records.
-        let campaigns = campaigns::expire::run(desk.app()).await?;
+        let campaigns = campaigns::expire::run(context.app()).await?;
         if calls > 0 || campaigns > 0 {
             tracing::info!(calls, campaigns, "call records and campaigns were deleted");
         }

@@ -10,7 +10,7 @@ use yunling_store::deliveries::{self, Delivery, DeliveryFilter, DeliveryState};
 use yunling_store::endpoints::{self, Endpoint};
 use yunling_store::{Lane, PageRequest, StoreError, TimeRange};
 
-use super::desk::Desk;
+use super::context::JobContext;
 use super::worker::Job;
 use crate::delivery::{alarm, hold_back};
 
@@ -24,7 +24,7 @@ const SUSPICIOUS_FAILURES: u32 = 8;
 const REASON: &str = "every attempt of the last 5 days failed";
 
 /// Carries nothing.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct DeadEndpoints {}
 
 impl Job for DeadEndpoints {
@@ -32,15 +32,15 @@ impl Job for DeadEndpoints {
     const EVERY_S: Option<u32> = Some(3_600);
     const POLL: Duration = Duration::from_secs(1);
 
-    async fn run(self, desk: Desk) -> Result<(), StoreError> {
-        let now = desk.app().clock().now();
-        for account in desk.app().directory().accounts() {
-            for endpoint in endpoints::list(desk.app().store().reader(), &account.id).await? {
+    async fn run(self, context: JobContext) -> Result<(), StoreError> {
+        let now = context.app().clock().now();
+        for account in context.app().directory().accounts() {
+            for endpoint in endpoints::list(context.app().store().reader(), &account.id).await? {
                 if endpoint.disabled_at.is_none()
                     && endpoint.consecutive_failures >= SUSPICIOUS_FAILURES
-                    && Health::of(&desk, &endpoint, now).await?.is_dead(now)
+                    && Health::of(&context, &endpoint, now).await?.is_dead(now)
                 {
-                    disable(&desk, endpoint, now).await?;
+                    disable(&context, endpoint, now).await?;
                 }
             }
         }
@@ -68,15 +68,19 @@ impl Health {
             && self.failed_at.is_some_and(|at| at >= now.plus_ms(-LATELY_MS))
     }
 
-    async fn of(desk: &Desk, endpoint: &Endpoint, now: Micros) -> Result<Self, StoreError> {
+    async fn of(
+        context: &JobContext,
+        endpoint: &Endpoint,
+        now: Micros,
+    ) -> Result<Self, StoreError> {
         let delivered =
-            newest(desk, endpoint, DeliveryState::Delivered, TimeRange::default()).await?;
+            newest(context, endpoint, DeliveryState::Delivered, TimeRange::default()).await?;
         let delivered_at = delivered.iter().filter_map(|one| one.delivered_at).max();
         let before = TimeRange { from: delivered_at, to: Some(now.plus_ms(-DEAD_MS + 1)) };
-        let given_up = newest(desk, endpoint, DeliveryState::Failed, before).await?;
+        let given_up = newest(context, endpoint, DeliveryState::Failed, before).await?;
         let lately = TimeRange { from: Some(now.plus_ms(-LATELY_MS)), to: None };
-        let mut failed = newest(desk, endpoint, DeliveryState::Failed, lately).await?;
-        failed.extend(newest(desk, endpoint, DeliveryState::Pending, lately).await?);
+        let mut failed = newest(context, endpoint, DeliveryState::Failed, lately).await?;
+        failed.extend(newest(context, endpoint, DeliveryState::Pending, lately).await?);
         let caused_at = |one: &Delivery| one.caused.created_at;
         Ok(Self {
             delivered_at,
@@ -88,7 +92,7 @@ impl Health {
 
 /// A few of an endpoint's deliveries, newest first.
 async fn newest(
-    desk: &Desk,
+    context: &JobContext,
     endpoint: &Endpoint,
     state: DeliveryState,
     created: TimeRange,
@@ -100,13 +104,14 @@ async fn newest(
         ..DeliveryFilter::default()
     };
     let page = PageRequest { limit: 20, after: None };
-    let reader = desk.app().store().reader();
+    let reader = context.app().store().reader();
     Ok(deliveries::list(reader, &endpoint.account, &filter, &page).await?.rows)
 }
 
-async fn disable(desk: &Desk, endpoint: Endpoint, now: Micros) -> Result<(), StoreError> {
+async fn disable(context: &JobContext, endpoint: Endpoint, now: Micros) -> Result<(), StoreError> {
     let disabled = endpoint.clone();
-    desk.app()
+    context
+        .app()
         .store()
         .writer()
         .write_patiently(Lane::Live, move |tx| {
@@ -114,7 +119,7 @@ async fn disable(desk: &Desk, endpoint: Endpoint, now: Micros) -> Result<(), Sto
         })
         .await?;
     alarm::tell(&endpoint.account, endpoint.id, "dead", REASON);
-    hold_back::run(desk.app(), &Waiting { endpoint_id: endpoint.id, url: None }).await?;
+    hold_back::run(context.app(), &Waiting { endpoint_id: endpoint.id, url: None }).await?;
     Ok(())
 }
 

@@ -8,7 +8,7 @@ use yunling_store::{JobPool, StoreError, deliveries, exports};
 
 use super::exports::Exports;
 use super::kinds::KINDS;
-use super::wake_delivery::WakeDelivery;
+use super::retry_deliveries::RetryDeliveries;
 use super::worker::Job as _;
 use super::{on_postgres, on_sqlite, tables};
 
@@ -44,7 +44,7 @@ pub(crate) async fn read(app: &App) -> Result<BTreeMap<&'static str, Depth>, Sto
         }
     }
     let (waiting, since) = deliveries::platform_side::overdue(store.reader(), now).await?;
-    depths.insert(WakeDelivery::QUEUE, Depth { waiting, since });
+    depths.insert(RetryDeliveries::QUEUE, Depth { waiting, since });
     let (waiting, since) = exports::platform_side::waiting(store.reader(), now).await?;
     depths.insert(Exports::QUEUE, Depth { waiting, since });
     Ok(depths)

@@ -8,21 +8,21 @@ use yunling_app::cdrs::exports;
 use yunling_app::cdrs::exports::Pace;
 use yunling_store::StoreError;
 
-use super::desk::Desk;
+use super::context::JobContext;
 use super::worker::Job;
 
 /// Carries nothing: the rows say what is to be written.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Exports {}
 
 impl Job for Exports {
     const QUEUE: &'static str = "exports";
     const EVERY_S: Option<u32> = Some(2);
-    const POLL: Duration = Duration::from_secs(1);
+    const POLL: Duration = Duration::from_millis(500);
 
-    async fn run(self, desk: Desk) -> Result<(), StoreError> {
-        exports::fire_due(desk.app()).await?;
-        exports::write_due(desk.app(), &Pace::default()).await?;
+    async fn run(self, context: JobContext) -> Result<(), StoreError> {
+        exports::fire_due(context.app()).await?;
+        exports::write_due(context.app(), &Pace::default()).await?;
         Ok(())
     }
 }

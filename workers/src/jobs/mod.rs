@@ -1,19 +1,17 @@
-//! The jobs that run beside the calls, on apalis. It is an at-least-once wake-up here: state, retry
-//! times and attempts are in our own rows (`yunling_app::jobs`), jobs carry nothing that matters, are
-//! idempotent and are tried once; whatever is lost comes again with the next slot of the schedule.
+//! Background jobs on apalis.
 //!
-//! Jobs are pushed on the pool that the store keeps for this library, beside its writer: sea-orm's
-//! transactions give no access to the connection that `push` wants. So a wake-up is stored just
-//! after the attempt that it belongs to and not with it; [`sweep`] covers the gap.
+//! A job names its subject; our own rows hold the state, due times and attempts. Jobs are idempotent,
+//! and a sweep replaces any that are lost. This matters because a job cannot be pushed inside a
+//! sea-orm transaction: it is stored just after the rows that it refers to.
 
 mod call_counts;
 mod call_records;
+mod context;
 mod dead_endpoints;
 mod depth;
-mod desk;
 mod export_files;
 mod exports;
-mod far_wakes;
+mod feed;
 mod figures;
 mod kinds;
 mod on_postgres;
@@ -22,11 +20,13 @@ pub mod page;
 mod poll_tick;
 mod recordings;
 mod retention;
+mod retry_deliveries;
 mod schedule;
 mod sweep;
 pub mod tables;
-mod wake_delivery;
 mod worker;
+
+use std::sync::Arc;
 
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
@@ -35,8 +35,10 @@ use yunling_app::config::settings::Migration;
 use yunling_app::{App, jobs};
 use yunling_store::StoreError;
 
-pub(crate) use desk::Desk;
-use kinds::KINDS;
+pub(crate) use context::JobContext;
+use kinds::{KINDS, Role};
+
+use crate::delivery::FarWake;
 
 /// The jobs, running.
 #[derive(Debug)]
@@ -53,41 +55,71 @@ impl Jobs {
     /// # Errors
     /// [`StoreError::Schema`] where the tables cannot be made, or are behind and left to the
     /// operator.
-    pub(crate) async fn start(desk: Desk, far: mpsc::Receiver<i64>) -> Result<Self, StoreError> {
-        let store = desk.app().store();
-        match desk.app().settings().database.migrate {
-            Migration::Automatic => tables::migrate(store).await?,
-            Migration::Manual => match tables::pending(store).await? {
-                0 => {}
-                pending => return Err(left_to_the_operator(pending)),
-            },
-        }
-        jobs::settle_earlier(desk.app()).await?;
+    pub(crate) async fn start(
+        context: JobContext,
+        far: mpsc::Receiver<FarWake>,
+    ) -> Result<Self, StoreError> {
+        prepare(context.app()).await?;
         let stopping = CancellationToken::new();
-        let mut tasks = JoinSet::new();
-        for kind in &KINDS {
-            tasks.spawn((kind.work)(desk.clone(), stopping.clone()));
-            tasks.spawn((kind.keep)(desk.clone(), stopping.clone()));
-        }
-        tasks.spawn(figures::show(desk.clone(), stopping.clone()));
-        tasks.spawn(export_files::expire(desk.clone(), stopping.clone()));
-        let app = desk.app().clone();
-        tasks.spawn(far_wakes::store(desk, far, stopping.clone()));
+        let mut tasks = spawn(Role::Workers, &context, &stopping);
+        tasks.spawn(figures::show(context.clone(), stopping.clone()));
+        tasks.spawn(export_files::expire(context.clone(), stopping.clone()));
+        let app = context.app().clone();
+        tasks.spawn(retry_deliveries::schedule(context, far, stopping.clone()));
         Ok(Self { app, stopping, tasks })
     }
 
     /// Lets running jobs end for a moment, then drops them: they come again.
     pub(crate) async fn stop(mut self) {
         self.stopping.cancel();
-        let ended = async { while self.tasks.join_next().await.is_some() {} };
-        if tokio::time::timeout(worker::FINISH, ended).await.is_err() {
-            tracing::warn!("jobs were dropped at the stop; they come again");
-        }
-        self.tasks.shutdown().await;
+        finish(&mut self.tasks).await;
         if let Err(error) = jobs::leave(&self.app).await {
             tracing::warn!(%error, "what was dropped is taken for work that its process died of");
         }
     }
+}
+
+/// Migrates the job tables and records the jobs that this node's last process left unfinished.
+/// [`Workers::start`](crate::Workers::start) includes this step.
+///
+/// # Errors
+/// [`StoreError::Schema`] if the migration fails, or is pending and set to manual.
+pub async fn prepare(app: &App) -> Result<(), StoreError> {
+    match app.settings().database.migrate {
+        Migration::Automatic => tables::migrate(app.store()).await?,
+        Migration::Manual => match tables::pending(app.store()).await? {
+            0 => {}
+            pending => return Err(left_to_the_operator(pending)),
+        },
+    }
+    jobs::settle_earlier(app).await.map(drop)
+}
+
+/// Runs the batch and campaign queues until `stopping`. Requires [`prepare`].
+pub async fn run_feeds(app: App, stopping: CancellationToken) {
+    let mut tasks = spawn(Role::Calls, &JobContext::new(app, Arc::default()), &stopping);
+    stopping.cancelled().await;
+    finish(&mut tasks).await;
+}
+
+fn spawn(role: Role, context: &JobContext, stopping: &CancellationToken) -> JoinSet<()> {
+    let mut tasks = JoinSet::new();
+    let mut context = context.clone();
+    context.stopping = stopping.clone();
+    for kind in KINDS.iter().filter(|kind| kind.role == role) {
+        context.turn = Arc::default();
+        tasks.spawn((kind.work)(context.clone(), stopping.clone()));
+        tasks.spawn((kind.keep)(context.clone(), stopping.clone()));
+    }
+    tasks
+}
+
+async fn finish(tasks: &mut JoinSet<()>) {
+    let ended = async { while tasks.join_next().await.is_some() {} };
+    if tokio::time::timeout(worker::FINISH, ended).await.is_err() {
+        tracing::warn!("jobs were interrupted by the shutdown and will be retried");
+    }
+    tasks.shutdown().await;
 }
 
 fn left_to_the_operator(pending: usize) -> StoreError {

@@ -6,7 +6,7 @@ use apalis_postgres::{Config, PostgresStorage};
 use sqlx::PgPool;
 use yunling_domain::Micros;
 
-use super::desk::{BATCH, Keyed};
+use super::context::Keyed;
 use super::retention::{JOBS_S, TURN, WORKERS_S};
 use super::worker::Job;
 
@@ -61,7 +61,7 @@ pub(super) async fn pending(pool: &PgPool) -> Result<usize, sqlx::Error> {
 pub(super) fn storage<J: Job>(pool: &PgPool) -> PostgresStorage<J> {
     let config = Config::default()
         .queue(J::QUEUE)
-        .batch_size(BATCH)
+        .batch_size(J::BATCH)
         .heartbeat_interval(HEARTBEAT)
         .missed_heartbeats(MISSED_HEARTBEATS);
     PostgresStorage::new(pool).with_config(config)

@@ -6,7 +6,7 @@ use futures_util::stream;
 use sqlx::SqlitePool;
 use yunling_domain::Micros;
 
-use super::desk::{BATCH, Keyed};
+use super::context::Keyed;
 use super::retention::{JOBS_S, TURN, WORKERS_S};
 use super::worker::Job;
 
@@ -39,7 +39,7 @@ pub(super) async fn pending(pool: &SqlitePool) -> Result<usize, sqlx::Error> {
 
 /// The queue of one kind of job.
 pub(super) fn storage<J: Job>(pool: &SqlitePool) -> SqliteStorage<J> {
-    SqliteStorage::new(pool).with_config(Config::default().queue(J::QUEUE).batch_size(BATCH))
+    SqliteStorage::new(pool).with_config(Config::default().queue(J::QUEUE).batch_size(J::BATCH))
 }
 
 /// Pushes jobs; those whose key is there already are left out.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use serde_json::json;
+use serde_json::{Value, json};
 use tokio::sync::Notify;
 use yunling_app::system::dead_letters;
 use yunling_app::{App, AppError, Operator};
@@ -12,8 +12,8 @@ use yunling_store::audit::{self, AuditEntry};
 use yunling_store::jobs::{self, Figures};
 use yunling_store::{Lane, StoreError, Unavailability};
 
+use super::context::JobContext;
 use super::depth::{self, Depth};
-use super::desk::Desk;
 use super::kinds::{KINDS, Kind};
 use super::tables;
 
@@ -66,7 +66,7 @@ pub async fn run_now(app: &App, operator: &Operator, queue: &str) -> Result<(), 
         AppError::new(NOT_FOUND).with_detail(format!("there is no such queue; there are: {names}"))
     };
     let kind = Kind::named(queue).ok_or_else(unknown)?;
-    push(app, kind).await?;
+    push(app, kind, json!({})).await?;
     let entry = AuditEntry {
         at: app.clock().now(),
         account: AccountId::new(""),
@@ -90,18 +90,18 @@ pub async fn run_again(app: &App, operator: &Operator, letter: &str) -> Result<(
     let failing = dead_letters::try_again(app, operator, letter).await?;
     // A queue of an earlier release has nobody to work for it.
     match Kind::named(&failing.work.queue) {
-        Some(kind) => push(app, kind).await,
+        Some(kind) => push(app, kind, failing.work.payload).await,
         None => Ok(()),
     }
 }
 
-async fn push(app: &App, kind: &Kind) -> Result<(), AppError> {
+async fn push(app: &App, kind: &Kind, payload: Value) -> Result<(), AppError> {
     if tables::pending(app.store()).await? > 0 {
         return Err(AppError::new(NO_WORKERS));
     }
-    let desk = Desk::new(app.clone(), Arc::new(Notify::new()));
+    let context = JobContext::new(app.clone(), Arc::new(Notify::new()));
     let key = format!("now-{}", app.clock().now().0);
-    let pushed = (kind.push)(desk, key).await;
+    let pushed = (kind.push)(context, key, payload).await;
     Ok(pushed.map_err(|detail| StoreError::Unavailable {
         reason: Unavailability::NoConnection,
         detail,

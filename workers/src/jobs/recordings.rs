@@ -8,11 +8,11 @@ use yunling_app::recordings;
 use yunling_store::StoreError;
 use yunling_store::recordings::RecordingPlace;
 
-use super::desk::Desk;
+use super::context::JobContext;
 use super::worker::Job;
 
 /// Carries nothing.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Recordings {}
 
 impl Job for Recordings {
@@ -20,8 +20,8 @@ impl Job for Recordings {
     const EVERY_S: Option<u32> = Some(300);
     const POLL: Duration = Duration::from_secs(1);
 
-    async fn run(self, desk: Desk) -> Result<(), StoreError> {
-        let deleted = recordings::expire(desk.app(), RecordingPlace::Objects).await?;
+    async fn run(self, context: JobContext) -> Result<(), StoreError> {
+        let deleted = recordings::expire(context.app(), RecordingPlace::Objects).await?;
         if deleted > 0 {
             tracing::info!(deleted, "recordings were deleted from the object store");
         }

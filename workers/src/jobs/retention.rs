@@ -11,7 +11,7 @@ use yunling_store::{
     sip_traces, trace_contexts,
 };
 
-use super::desk::Desk;
+use super::context::JobContext;
 use super::worker::Job;
 use super::{on_postgres, on_sqlite};
 
@@ -32,7 +32,7 @@ pub(super) const WORKERS_S: i64 = 24 * 3_600;
 pub(super) const TURN: i64 = BULK_ROWS as i64;
 
 /// Carries nothing.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Retention {}
 
 impl Job for Retention {
@@ -40,26 +40,26 @@ impl Job for Retention {
     const EVERY_S: Option<u32> = Some(3_600);
     const POLL: Duration = Duration::from_secs(1);
 
-    async fn run(self, desk: Desk) -> Result<(), StoreError> {
-        let now = desk.app().clock().now();
-        let keys = purge_idempotency(&desk, now.plus_ms(-IDEMPOTENCY_MS)).await?;
+    async fn run(self, context: JobContext) -> Result<(), StoreError> {
+        let now = context.app().clock().now();
+        let keys = purge_idempotency(&context, now.plus_ms(-IDEMPOTENCY_MS)).await?;
         let week_ago = now.plus_ms(-WEEK_MS);
-        let attempts = purge_attempts(&desk, week_ago).await?;
-        let endpoints = purge_endpoints(&desk, week_ago).await?;
-        let keep_days = i64::from(desk.app().settings().sip_trace.keep_days);
+        let attempts = purge_attempts(&context, week_ago).await?;
+        let endpoints = purge_endpoints(&context, week_ago).await?;
+        let keep_days = i64::from(context.app().settings().sip_trace.keep_days);
         let sip_traces =
-            purge_in_turns(&desk, now.plus_ms(-keep_days * DAY_MS), |tx, before, turn| {
+            purge_in_turns(&context, now.plus_ms(-keep_days * DAY_MS), |tx, before, turn| {
                 Box::pin(sip_traces::platform_side::purge(tx, before, turn))
             })
             .await?;
-        let contexts = purge_in_turns(&desk, week_ago, |tx, before, turn| {
+        let contexts = purge_in_turns(&context, week_ago, |tx, before, turn| {
             Box::pin(trace_contexts::platform_side::purge(tx, before, turn))
         })
         .await?;
-        let requests = requests::log::expire(desk.app()).await?;
-        let jobs = purge_jobs(&desk, now).await?;
+        let requests = requests::log::expire(context.app()).await?;
+        let jobs = purge_jobs(&context, now).await?;
         // SQLite scans tables that it has an index for, until it has seen some of their rows.
-        if let Err(error) = desk.app().store().analyze().await {
+        if let Err(error) = context.app().store().analyze().await {
             tracing::warn!(%error, "the planner's statistics were not refreshed: searches may be slow");
         }
         tracing::info!(
@@ -77,11 +77,11 @@ impl Job for Retention {
 }
 
 /// In bulk turns, so that no call waits for it.
-async fn purge_idempotency(desk: &Desk, before: Micros) -> Result<u64, StoreError> {
+async fn purge_idempotency(context: &JobContext, before: Micros) -> Result<u64, StoreError> {
     let mut purged = 0;
     loop {
         let turn = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
-        let writer = desk.app().store().writer();
+        let writer = context.app().store().writer();
         let some = writer
             .write_patiently(Lane::Bulk, move |tx| {
                 Box::pin(async move { idempotency::platform_side::purge(tx, before, turn).await })
@@ -98,11 +98,15 @@ async fn purge_idempotency(desk: &Desk, before: Micros) -> Result<u64, StoreErro
 type Purge =
     for<'t> fn(&'t DatabaseTransaction, Micros, u32) -> BoxFuture<'t, Result<u64, StoreError>>;
 
-async fn purge_in_turns(desk: &Desk, before: Micros, purge: Purge) -> Result<u64, StoreError> {
+async fn purge_in_turns(
+    context: &JobContext,
+    before: Micros,
+    purge: Purge,
+) -> Result<u64, StoreError> {
     let mut purged = 0;
     loop {
         let turn = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
-        let writer = desk.app().store().writer();
+        let writer = context.app().store().writer();
         let some = writer.write_patiently(Lane::Bulk, move |tx| purge(tx, before, turn)).await?;
         purged += some;
         if some < u64::from(turn) {
@@ -111,8 +115,8 @@ async fn purge_in_turns(desk: &Desk, before: Micros, purge: Purge) -> Result<u64
     }
 }
 
-async fn purge_attempts(desk: &Desk, before: Micros) -> Result<u64, StoreError> {
-    let store = desk.app().store();
+async fn purge_attempts(context: &JobContext, before: Micros) -> Result<u64, StoreError> {
+    let store = context.app().store();
     let (mut purged, mut above) = (0, 0);
     loop {
         let turn = BULK_ROWS as u64;
@@ -128,11 +132,11 @@ async fn purge_attempts(desk: &Desk, before: Micros) -> Result<u64, StoreError> 
     }
 }
 
-async fn purge_endpoints(desk: &Desk, before: Micros) -> Result<u64, StoreError> {
+async fn purge_endpoints(context: &JobContext, before: Micros) -> Result<u64, StoreError> {
     let mut purged = 0;
     loop {
         let turn = ENDPOINTS_A_TURN;
-        let writer = desk.app().store().writer();
+        let writer = context.app().store().writer();
         let some = writer
             .write_patiently(Lane::Bulk, move |tx| {
                 Box::pin(
@@ -147,8 +151,8 @@ async fn purge_endpoints(desk: &Desk, before: Micros) -> Result<u64, StoreError>
     }
 }
 
-async fn purge_jobs(desk: &Desk, now: Micros) -> Result<u64, StoreError> {
-    let purged = match desk.pool() {
+async fn purge_jobs(context: &JobContext, now: Micros) -> Result<u64, StoreError> {
+    let purged = match context.pool() {
         JobPool::Sqlite(pool) => on_sqlite::purge(pool, now).await,
         JobPool::Postgres(pool) => on_postgres::purge(pool, now).await,
     };

@@ -9,11 +9,11 @@ use yunling_app::{batches, campaigns, jobs};
 use yunling_store::StoreError;
 use yunling_store::deliveries::platform_side::next_due_at;
 
-use super::desk::Desk;
+use super::context::JobContext;
 use super::worker::Job;
 
 /// Carries nothing.
-#[derive(Debug, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Sweep {}
 
 impl Job for Sweep {
@@ -21,17 +21,17 @@ impl Job for Sweep {
     const EVERY_S: Option<u32> = Some(10);
     const POLL: Duration = Duration::from_secs(1);
 
-    async fn run(self, desk: Desk) -> Result<(), StoreError> {
-        let now = desk.app().clock().now();
-        let next = next_due_at(desk.app().store().reader()).await?;
+    async fn run(self, context: JobContext) -> Result<(), StoreError> {
+        let now = context.app().clock().now();
+        let next = next_due_at(context.app().store().reader()).await?;
         let late_ms = next.map_or(0, |at| now.ms_since(at).max(0));
         metrics::gauge!("yunling_delivery_oldest_due_seconds").set(late_ms as f64 / 1_000.0);
         if next.is_some_and(|at| at <= now) {
-            desk.poke_deliveries();
+            context.poke_deliveries();
         }
-        jobs::settle_lost(desk.app()).await?;
-        batches::submit::discard_lost(desk.app()).await?;
-        campaigns::reset_lost_lists(desk.app()).await?;
+        jobs::settle_lost(context.app()).await?;
+        batches::submit::discard_lost(context.app()).await?;
+        campaigns::reset_lost_lists(context.app()).await?;
         Ok(())
     }
 }

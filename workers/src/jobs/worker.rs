@@ -10,7 +10,7 @@ use yunling_app::jobs::{self, Unfinished};
 use yunling_store::jobs::Work;
 use yunling_store::{JobPool, StoreError};
 
-use super::desk::{Desk, Keyed};
+use super::context::{JobContext, Keyed};
 use super::poll_tick::PollTick;
 use super::{on_postgres, on_sqlite};
 
@@ -25,7 +25,7 @@ const AGAIN_S: [u32; 3] = [60, 300, 900];
 
 /// A kind of job.
 pub(crate) trait Job:
-    Default + Serialize + DeserializeOwned + Send + Sync + Unpin + 'static
+    Clone + Default + Serialize + DeserializeOwned + Send + Sync + Unpin + 'static
 {
     /// The queue's name, as stored.
     const QUEUE: &'static str;
@@ -33,30 +33,37 @@ pub(crate) trait Job:
     const EVERY_S: Option<u32> = None;
     /// How often its worker asks for jobs.
     const POLL: Duration;
+    /// How many jobs a worker fetches at once.
+    const BATCH: usize = 1;
+
+    /// What the job works on. Failures are counted per subject.
+    fn subject(&self) -> String {
+        String::new()
+    }
 
     /// Does it. It may be done twice.
-    fn run(self, desk: Desk) -> impl Future<Output = Result<(), StoreError>> + Send;
+    fn run(self, context: JobContext) -> impl Future<Output = Result<(), StoreError>> + Send;
 }
 
 /// Works until `stopping`.
-pub(crate) async fn work<J: Job>(desk: Desk, stopping: CancellationToken) {
+pub(crate) async fn work<J: Job>(context: JobContext, stopping: CancellationToken) {
     while !stopping.is_cancelled() {
-        let builder = WorkerBuilder::new(worker_name(&desk, J::QUEUE));
+        let builder = WorkerBuilder::new(worker_name(&context, J::QUEUE));
         let tick = PollTick::new(J::POLL);
         let stop = stopping.clone();
         let stopped = async move {
             stop.cancelled().await;
             Ok::<(), WorkerError>(())
         };
-        let ended = match desk.pool() {
+        let ended = match context.pool() {
             JobPool::Sqlite(pool) => {
                 let storage = on_sqlite::storage::<J>(pool).poll_with_strategy(tick);
-                let worker = builder.backend(storage).data(desk.clone()).build(run::<J>);
+                let worker = builder.backend(storage).data(context.clone()).build(run::<J>);
                 worker.run_until(stopped).await
             }
             JobPool::Postgres(pool) => {
                 let storage = on_postgres::storage::<J>(pool).poll_with_strategy(tick);
-                let worker = builder.backend(storage).data(desk.clone()).build(run::<J>);
+                let worker = builder.backend(storage).data(context.clone()).build(run::<J>);
                 worker.run_until(stopped).await
             }
         };
@@ -71,33 +78,34 @@ pub(crate) async fn work<J: Job>(desk: Desk, stopping: CancellationToken) {
 }
 
 /// Under one name a second start would be taken for the first, and its jobs for orphans.
-fn worker_name(desk: &Desk, queue: &str) -> String {
+fn worker_name(context: &JobContext, queue: &str) -> String {
     let mut bytes = [0; 8];
-    desk.app().random().fill(&mut bytes);
+    context.app().random().fill(&mut bytes);
     format!("{queue}-{:016x}", u64::from_le_bytes(bytes))
 }
 
 /// A panic that reached the library would leave the job "Running" for ever.
-async fn run<J: Job>(job: J, desk: Data<Desk>) -> Result<(), BoxDynError> {
-    let desk = desk.0.clone();
+async fn run<J: Job>(job: J, context: Data<JobContext>) -> Result<(), BoxDynError> {
+    let context = context.0.clone();
     let work = Work {
         queue: J::QUEUE.to_owned(),
-        subject: String::new(),
+        subject: job.subject(),
         payload: serde_json::to_value(&job)?,
         mark: String::new(),
     };
-    let (app, at_it) = (desk.app().clone(), desk.clone());
+    let (app, at_it) = (context.app().clone(), context.clone());
+    let retry = job.clone();
     let doing = async move { Ok(job.run(at_it).await?) };
     let (told, unfinished) = match jobs::attempt(&app, work, doing).await {
         Ok(()) => ("done", None),
         Err(unfinished @ Unfinished::Held) => ("held", Some(unfinished)),
         Err(unfinished @ Unfinished::NotBegun(_)) => ("not_begun", Some(unfinished)),
         Err(unfinished @ Unfinished::Failed { attempts, .. }) => {
-            again::<J>(&desk, attempts).await;
+            again(&context, retry, attempts).await;
             ("failed", Some(unfinished))
         }
         Err(unfinished @ Unfinished::Panicked { attempts }) => {
-            again::<J>(&desk, attempts).await;
+            again(&context, retry, attempts).await;
             ("panicked", Some(unfinished))
         }
     };
@@ -112,19 +120,19 @@ async fn run<J: Job>(job: J, desk: Data<Desk>) -> Result<(), BoxDynError> {
 }
 
 /// A job whose next slot is far is tried again before that, a few times.
-async fn again<J: Job>(desk: &Desk, attempts: u32) {
+async fn again<J: Job>(context: &JobContext, job: J, attempts: u32) {
     let wait_s = attempts.checked_sub(1).and_then(|index| AGAIN_S.get(index as usize));
     let Some(wait_s) = wait_s.filter(|wait_s| J::EVERY_S.is_none_or(|every_s| **wait_s < every_s))
     else {
         return;
     };
-    let at_s = desk.app().clock().now().second() + i64::from(*wait_s);
+    let at_s = context.app().clock().now().second() + i64::from(*wait_s);
     let job = Keyed {
-        job: J::default(),
-        key: format!("again-{at_s}"),
+        key: format!("again-{at_s}-{}", job.subject()),
+        job,
         run_at_s: u64::try_from(at_s).ok(),
     };
-    if let Err(error) = desk.push(vec![job]).await {
+    if let Err(error) = context.push(vec![job]).await {
         tracing::warn!(queue = J::QUEUE, error, "a job is not tried again before its next slot");
     }
 }

@@ -1,11 +1,11 @@
-//! Keeps batches going: queues the next numbers of each for the dispatcher, adds their results up,
-//! and finishes them. Run again and again by every node that dials; it holds nothing in memory, so a
-//! crash between any two steps loses and doubles nothing.
+//! Queues the next numbers of each batch for the dispatcher, adds up results and finishes batches.
+//! All state is in the database, so a crash between two steps loses and repeats nothing.
 
 use crate::{App, batches};
+use std::collections::BTreeSet;
 use yunling_domain::batch::{self, Backlog, CANCELLED_RULE, RATE_OVER_MS};
 use yunling_domain::policy::Rule;
-use yunling_domain::{CallId, ConversationId, IdKind, Micros};
+use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros};
 use yunling_store::attempts::{self, AttemptLane, NewAttempt};
 use yunling_store::batches::platform_side::{LiveBatch, PARKED, add_up, finish, live, take, tally};
 use yunling_store::batches::{Batch, BatchNumber, BatchState};
@@ -23,12 +23,31 @@ pub struct Fed {
     pub queued: usize,
 }
 
-/// Looks at every batch, and queues what is to be queued now: one turn of the bulk lane.
+/// The accounts with a batch that needs feeding, adding up or finishing.
+///
+/// # Errors
+/// Those of a read.
+pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> {
+    let (reader, mut accounts) = (app.store().reader(), BTreeSet::new());
+    for live in live(reader, None).await? {
+        let is_due = accounts.contains(&live.batch.account) || backlog(app, &live).is_some() || {
+            let found =
+                tally(reader, &live.batch.request_id, older_than(app.clock().now())).await?;
+            found.is_complete || found.has_older
+        };
+        if is_due {
+            accounts.insert(live.batch.account);
+        }
+    }
+    Ok(accounts)
+}
+
+/// Queues one bulk turn of numbers for the batches of an account, or of all accounts.
 ///
 /// # Errors
 /// Those of the database; whatever was not done is done the next time.
-pub async fn feed(app: &App) -> Result<Fed, StoreError> {
-    let batches = live(app.store().reader()).await?;
+pub async fn feed(app: &App, account: Option<&AccountId>) -> Result<Fed, StoreError> {
+    let batches = live(app.store().reader(), account).await?;
     let wants: Vec<(Batch, Backlog)> = batches
         .iter()
         .filter_map(|batch| Some((batch.batch.clone(), backlog(app, batch)?)))

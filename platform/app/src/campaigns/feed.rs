@@ -1,19 +1,18 @@
-//! Keeps campaigns going: takes numbers back from their calls, asks about those that are due, queues
-//! what is to be called now, and finishes what is done. Run again and again by every node that dials;
-//! it holds nothing in memory, so a crash between any two steps loses and doubles nothing.
+//! Settles ended calls, queues due numbers and retries, and finishes campaigns.
+//! All state is in the database, so a crash between two steps loses and repeats nothing.
 
 use super::{recur, settle};
 use crate::{App, compliance};
-use std::collections::{HashMap, HashSet};
+use std::collections::{BTreeSet, HashMap, HashSet};
 use yunling_domain::batch::{self, Backlog};
 use yunling_domain::campaign::{
     CALLED_RULE, CANCELLED_RULE, Caps, Decision, Facts, Line, NumberResult, PAUSED_RULE, PastCall,
     Rules, decide,
 };
-use yunling_domain::{CallId, ConversationId, IdKind, Micros, Number, RequestId};
+use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number, RequestId};
 use yunling_store::attempts::{self, AttemptLane, NewAttempt};
 use yunling_store::campaigns::platform_side::{
-    Counts, NewCall, add_counts, close, count_shown, defer, due, due_by, has_due, hold,
+    Counts, NewCall, add_counts, close, count_shown, defer, due, due_by, has_due, has_ended, hold,
     insert_calls, line_calls, lines, live, queued, send_out,
 };
 use yunling_store::campaigns::{Campaign, CampaignState, DueNumber};
@@ -30,16 +29,56 @@ pub struct Fed {
     pub live: usize,
     /// How many numbers were queued.
     pub queued: usize,
-    /// Those that no number of is to be dialled, and by which rule their numbers go back.
-    pub halted: Vec<(RequestId, &'static str)>,
 }
 
-/// Looks at every campaign, and does what is to be done now.
+/// The rule by which the queued numbers of a paused or cancelled campaign are withdrawn.
+pub fn halt_rule(campaign: &Campaign) -> Option<&'static str> {
+    match campaign.state {
+        CampaignState::Paused => Some(PAUSED_RULE),
+        CampaignState::Cancelled => Some(CANCELLED_RULE),
+        CampaignState::Draft
+        | CampaignState::Loading
+        | CampaignState::Running
+        | CampaignState::Finished => None,
+    }
+}
+
+/// The accounts for which [`run`] has work now.
+///
+/// # Errors
+/// Those of a read.
+pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> {
+    let (reader, now) = (app.store().reader(), app.clock().now());
+    let mut accounts = BTreeSet::new();
+    for campaign in live(reader, None).await? {
+        let changes_state = match (campaign.state, &campaign.cron) {
+            (CampaignState::Loading | CampaignState::Cancelled, _) => true,
+            (CampaignState::Running, Some(_)) => campaign.next_fire_at.is_none_or(|at| at <= now),
+            (_, cron) => cron.is_none() && campaign.done() >= campaign.total,
+        };
+        if changes_state
+            || accounts.contains(&campaign.account)
+            || has_ended(reader, &campaign.id).await?
+            || has_numbers_due(app, &campaign, now).await?
+        {
+            accounts.insert(campaign.account);
+        }
+    }
+    Ok(accounts)
+}
+
+async fn has_numbers_due(app: &App, campaign: &Campaign, now: Micros) -> Result<bool, StoreError> {
+    Ok(calls_somebody(app, campaign)
+        && !rules_of(app, campaign).schedule.waits_for_hours(now)
+        && has_due(app.store().reader(), &campaign.id, due_by(campaign, now)).await?)
+}
+
+/// Takes one turn for the campaigns of an account, or of all accounts.
 ///
 /// # Errors
 /// Those of the database; whatever was not done is done the next time.
-pub async fn run(app: &App) -> Result<Fed, StoreError> {
-    let campaigns = live(app.store().reader()).await?;
+pub async fn run(app: &App, account: Option<&AccountId>) -> Result<Fed, StoreError> {
+    let campaigns = live(app.store().reader(), account).await?;
     if !campaigns.is_empty() {
         // A campaign may use an application or caller ID that another node has just added.
         app.refresh().await?;
@@ -51,32 +90,16 @@ pub async fn run(app: &App) -> Result<Fed, StoreError> {
         };
         went_on.await.or_else(|error| pass_over(campaign, error))?;
     }
-    let running: Vec<&Campaign> =
-        campaigns.iter().filter(|campaign| calls_somebody(app, campaign)).collect();
-    let halted = campaigns.iter().filter_map(|campaign| {
-        let rule = match campaign.state {
-            CampaignState::Paused => PAUSED_RULE,
-            CampaignState::Cancelled => CANCELLED_RULE,
-            CampaignState::Draft
-            | CampaignState::Loading
-            | CampaignState::Running
-            | CampaignState::Finished => return None,
-        };
-        Some((campaign.id.clone(), rule))
-    });
-    let mut fed = Fed { live: campaigns.len(), queued: 0, halted: halted.collect() };
-    if running.is_empty() {
-        return Ok(fed);
-    }
-    let now = app.clock().now();
-    // Those whose every number waits take no share from those that have somebody to call.
-    let mut calling = Vec::with_capacity(running.len());
-    for campaign in running {
-        if !rules_of(app, campaign).schedule.waits_for_hours(now)
-            && has_due(app.store().reader(), &campaign.id, due_by(campaign, now)).await?
-        {
+    let mut fed = Fed { live: campaigns.len(), queued: 0 };
+    // Only campaigns with due numbers share the account's window.
+    let mut calling = Vec::new();
+    for campaign in &campaigns {
+        if has_numbers_due(app, campaign, app.clock().now()).await? {
             calling.push(campaign);
         }
+    }
+    if calling.is_empty() {
+        return Ok(fed);
     }
     let waiting = queued(app.store().reader()).await?;
     let backlogs: Vec<Backlog> = calling

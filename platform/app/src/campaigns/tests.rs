@@ -83,7 +83,13 @@ pub(super) async fn read(world: &World, id: &RequestId) -> CampaignView {
 }
 
 pub(super) async fn fed(world: &World) -> Fed {
-    feed::run(&world.app).await.unwrap()
+    // As in production: only accounts that are due get a turn.
+    let live = yunling_store::campaigns::platform_side::live(world.app.store().reader(), None);
+    let mut fed = Fed { live: live.await.unwrap().len(), queued: 0 };
+    for account in feed::accounts_due(&world.app).await.unwrap() {
+        fed.queued += feed::run(&world.app, Some(&account)).await.unwrap().queued;
+    }
+    fed
 }
 
 /// Attempts that are not over.
@@ -154,7 +160,7 @@ async fn a_list_is_called_by_its_rules_and_counted() {
     let world = World::open().await;
     let rules = Definition { retries: vec![retry("busy", &[10])], ..definition() };
     let id = started(&world, &rules, &list_of(4)).await;
-    assert_eq!(fed(&world).await, Fed { live: 1, queued: 4, halted: vec![] });
+    assert_eq!(fed(&world).await, Fed { live: 1, queued: 4 });
     assert_eq!(fed(&world).await.queued, 0, "they are out");
     let view = read(&world, &id).await;
     assert_eq!((view.progress.waiting(), view.progress.out), (0, 4));
@@ -332,8 +338,8 @@ async fn a_campaign_is_paused_resumed_and_cancelled() {
         end(&world, attempt, CallResult::PutBack, Some("campaign_paused")).await;
     }
     world.clock.advance_ms(60_000);
-    let halted = fed(&world).await;
-    assert_eq!((halted.queued, halted.halted), (0, vec![(id.clone(), "campaign_paused")]));
+    let rule = feed::halt_rule(&read(&world, &id).await.progress.campaign);
+    assert_eq!((fed(&world).await.queued, rule), (0, Some("campaign_paused")));
     assert_eq!(read(&world, &id).await.progress.waiting(), 300);
     changed(&world, &id, Change::Resume).await;
     assert_eq!(fed(&world).await.queued, 256);
@@ -429,11 +435,7 @@ async fn a_recurring_campaign_calls_its_list_each_time() {
 
     let daily = Definition { cron: Some("0 9 * * *".to_owned()), ..definition() };
     let id = started(&world, &daily, &list_of(700)).await;
-    assert_eq!(
-        fed(&world).await,
-        Fed { live: 1, queued: 0, halted: vec![] },
-        "it calls nobody itself"
-    );
+    assert_eq!(fed(&world).await, Fed { live: 1, queued: 0 }, "it calls nobody itself");
     let page = yunling_store::PageRequest { after: None, limit: 10 };
     let runs = async |count: usize| {
         let reading = world.caller::<ReadCalls>();

@@ -23,13 +23,17 @@ pub(crate) enum Failure {
 
 /// Whether this work is not to be begun until an operator says so.
 pub fn is_held(failing: &Failing) -> bool {
-    failing.deaths >= HELD_DEATHS && !wakes_exports(&failing.work)
+    failing.deaths >= HELD_DEATHS && !runs_continuously(&failing.work)
 }
 
-/// The job that has exports written lasts as long as they do: whatever ends a process in the midst of one
-/// ends it in the midst of this job too. Each export is counted by itself, and held without the others.
-fn wakes_exports(work: &Work) -> bool {
-    work.queue == super::EXPORTS_QUEUE && work.subject.is_empty()
+/// Any crash interrupts these jobs, so a crash is no evidence against them. Each export is counted
+/// separately, under its own ID.
+fn runs_continuously(work: &Work) -> bool {
+    match work.queue.as_str() {
+        super::EXPORTS_QUEUE => work.subject.is_empty(),
+        super::BATCHES_QUEUE | super::CAMPAIGNS_QUEUE => true,
+        _ => false,
+    }
 }
 
 /// What is known of work after it has failed once more. `id` is for work that had not failed before.
@@ -124,9 +128,13 @@ mod tests {
 
     #[test]
     fn an_export_that_processes_die_of_is_held_without_the_others() {
-        for (queue, subject, held) in
-            [("exports", "exp_1", true), ("exports", "", false), ("sweep", "", true)]
-        {
+        for (queue, subject, held) in [
+            ("feed_batches", "a", false),
+            ("feed_campaigns", "a", false),
+            ("exports", "exp_1", true),
+            ("exports", "", false),
+            ("sweep", "", true),
+        ] {
             let work = Work { queue: queue.to_owned(), subject: subject.to_owned(), ..work("") };
             let mut known = None;
             for _ in 0..5 {

@@ -20,6 +20,10 @@ pub use settle::{leave, settle_earlier, settle_lost};
 
 /// The queue that exports are listed under.
 pub const EXPORTS_QUEUE: &str = "exports";
+/// The queue of jobs that feed batches.
+pub const BATCHES_QUEUE: &str = "feed_batches";
+/// The queue of jobs that feed campaigns.
+pub const CAMPAIGNS_QUEUE: &str = "feed_campaigns";
 
 /// What this process has begun.
 #[derive(Default)]

@@ -22,8 +22,8 @@ use yunling_store::batches::platform_side::park;
 use yunling_store::{BULK_ROWS, Lane, StoreError, resources};
 
 use super::admission::Full;
-use super::feeder::Halt;
 use super::gate::{Passed, Verdict, Wanted};
+use super::halted::Halt;
 use super::waiting::{Waiter, Waiting};
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;

@@ -2,7 +2,7 @@
 
 pub(super) mod admission;
 pub(super) mod dispatcher;
-pub(super) mod feeder;
 pub(super) mod gate;
+pub(super) mod halted;
 pub(super) mod requeue;
 pub(super) mod waiting;

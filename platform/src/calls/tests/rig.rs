@@ -230,6 +230,7 @@ impl Rig {
         limits: &Limits,
     ) -> Self {
         let (app, pokes) = app(&folder, limits).await;
+        yunling_workers::prepare(&app).await.expect("job tables");
         let routes = Arc::new(EventRouter::default());
         let script = Arc::new(script);
         *script.sink.lock() = Some(Arc::clone(&routes));

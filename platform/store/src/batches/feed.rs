@@ -1,9 +1,11 @@
 //! From a batch's numbers to attempts.
 
+use sea_orm::QueryTrait;
 use sea_orm::{
     ColumnTrait, ConnectionTrait, DbBackend, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
     sea_query::Expr,
 };
+use yunling_domain::AccountId;
 use yunling_domain::{Micros, NodeNumber};
 
 use super::{Batch, BatchNumber, BatchState};
@@ -36,11 +38,18 @@ struct Queued {
 }
 
 /// Every batch that was answered and is not finished, oldest first.
+/// Without `account`, covers all accounts.
 ///
 /// # Errors
 /// Those of a read.
-pub async fn live(connection: &impl ConnectionTrait) -> Result<Vec<LiveBatch>, StoreError> {
+pub async fn live(
+    connection: &impl ConnectionTrait,
+    account: Option<&AccountId>,
+) -> Result<Vec<LiveBatch>, StoreError> {
     let find = Entity::find()
+        .apply_if(account, |find, account| {
+            find.filter(crate::compare::besides(Column::Account, account.as_str()))
+        })
         // The condition of the partial index, word for word.
         .filter(Expr::cust("finished_at IS NULL"))
         .filter(Column::State.ne(BatchState::Loading.as_str()))

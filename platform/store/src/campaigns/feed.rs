@@ -3,6 +3,7 @@
 
 use std::collections::HashMap;
 
+use sea_orm::QueryTrait;
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, DbBackend, EntityTrait, FromQueryResult,
     QueryFilter, QueryOrder, QuerySelect, sea_query::Expr,
@@ -67,11 +68,18 @@ impl From<campaign_number::Model> for DueNumber {
 }
 
 /// Every campaign that is started and not finished, and every run that is being made, oldest first.
+/// Without `account`, covers all accounts.
 ///
 /// # Errors
 /// Those of a read.
-pub async fn live(connection: &impl ConnectionTrait) -> Result<Vec<Campaign>, StoreError> {
+pub async fn live(
+    connection: &impl ConnectionTrait,
+    account: Option<&AccountId>,
+) -> Result<Vec<Campaign>, StoreError> {
     let find = Entity::find()
+        .apply_if(account, |find, account| {
+            find.filter(crate::compare::besides(Column::Account, account.as_str()))
+        })
         // The condition of the partial index, word for word.
         .filter(Expr::cust("finished_at IS NULL"))
         .filter(Column::StartedAt.is_not_null())

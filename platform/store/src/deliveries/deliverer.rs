@@ -205,6 +205,25 @@ pub async fn overdue(
     Ok((due.count(connection).await?, first))
 }
 
+/// The first `limit` deliveries of an endpoint that are due.
+///
+/// # Errors
+/// Those of a read.
+pub async fn due_at_endpoint(
+    connection: &impl ConnectionTrait,
+    endpoint: i64,
+    now: Micros,
+    limit: u64,
+) -> Result<Vec<Delivery>, StoreError> {
+    let due = Entity::find()
+        .filter(Expr::cust("state = 0"))
+        .filter(Column::EndpointId.eq(endpoint))
+        .filter(Column::NextAt.lte(now.0))
+        .order_by_asc(Column::NextAt)
+        .limit(limit);
+    due.all(connection).await?.into_iter().map(Delivery::try_from).collect()
+}
+
 /// The first attempt of a delivery's present round, of which `tries` were made.
 ///
 /// # Errors

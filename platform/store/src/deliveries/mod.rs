@@ -31,8 +31,8 @@ use crate::{
 pub mod platform_side {
     pub use super::acknowledge::{Acknowledged, acknowledge};
     pub use super::deliverer::{
-        After, DeliveryAttempt, Due, FoundDue, claim, due, first_of_round, next_due_at, overdue,
-        postpone, record_failure,
+        After, DeliveryAttempt, Due, FoundDue, claim, due, due_at_endpoint, first_of_round,
+        next_due_at, overdue, postpone, record_failure,
     };
     pub use super::hold_back::{Waiting, hold_back, waiting};
 }

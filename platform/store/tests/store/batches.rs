@@ -84,7 +84,7 @@ async fn a_batch_that_loads_is_nothing_to_anybody() {
     let page = PageRequest { after: None, limit: 10 };
     let listed = batches::list(store.reader(), &account("a"), NOON, &page).await.unwrap();
     assert_eq!((read(store, "a", "half").await, listed.rows), (None, vec![]));
-    assert_eq!(live(store.reader()).await.unwrap(), []);
+    assert_eq!(live(store.reader(), None).await.unwrap(), []);
     let (tenant, half) = (account("a"), id("half"));
     let paused = write!(store, |tx| batches::pause(tx, &tenant, &half)).unwrap();
     assert_eq!(paused, None);
@@ -127,15 +127,15 @@ async fn numbers_are_taken_out_in_order_and_once() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
     ready(store, "a", "1", 5).await;
-    let found = live(store.reader()).await.unwrap();
+    let found = live(store.reader(), None).await.unwrap();
     assert_eq!(take_some(store, &found[0], 2).await, [0, 1]);
     assert_eq!(take_some(store, &found[0], 9).await, [2, 3, 4]);
     assert_eq!(take_some(store, &found[0], 9).await, [] as [u32; 0]);
-    assert_eq!(live(store.reader()).await.unwrap()[0].batch.unqueued, 0);
+    assert_eq!(live(store.reader(), None).await.unwrap()[0].batch.unqueued, 0);
 
     // What was paused in the meantime gives none.
     ready(store, "a", "2", 5).await;
-    let found = live(store.reader()).await.unwrap().pop().unwrap();
+    let found = live(store.reader(), None).await.unwrap().pop().unwrap();
     let (tenant, two) = (account("a"), id("2"));
     write!(store, |tx| batches::pause(tx, &tenant, &two)).unwrap();
     assert_eq!(take_some(store, &found, 9).await, [] as [u32; 0]);
@@ -148,7 +148,7 @@ async fn a_batch_is_paused_resumed_and_cancelled_once_with_its_queued_attempts()
     ready(store, "a", "1", 5).await;
     let row = queued("a", "1", "x");
     write!(store, |tx| attempts::insert(tx, &[row])).unwrap();
-    assert_eq!(live(store.reader()).await.unwrap()[0].queued, 1);
+    assert_eq!(live(store.reader(), None).await.unwrap()[0].queued, 1);
     let later = NOON.plus_ms(5_000);
     let state = async || {
         let row = attempts::of_call(store.reader(), &account("a"), &CallId::new("CAx")).await;
@@ -227,7 +227,7 @@ async fn counts_stay_the_same_while_results_are_added_up_and_the_last_one_finish
     let store = &database.store;
     ready(store, "a", "1", 6).await;
     ready(store, "a", "2", 1).await;
-    let found = live(store.reader()).await.unwrap();
+    let found = live(store.reader(), None).await.unwrap();
     take_some(store, &found[0], 6).await;
     for (n, outcome) in BatchOutcome::ALL.into_iter().enumerate() {
         let at = NOON.plus_ms(i64::try_from(n).unwrap() - 3);

@@ -200,9 +200,9 @@ async fn half_a_list_is_nothing_and_a_new_one_replaces_the_one_before() {
     assert_eq!((found.campaign.total, found.campaign.duplicates, found.waiting()), (2, 4, 2));
     assert_eq!(read(store, "b", "1").await, None);
     assert_eq!(change("b").await, None);
-    assert_eq!(live(store.reader()).await.unwrap(), [] as [Campaign; 0], "it is a draft");
+    assert_eq!(live(store.reader(), None).await.unwrap(), [] as [Campaign; 0], "it is a draft");
     assert_eq!(change("a").await, Some(Changed::Yes));
-    assert_eq!(live(store.reader()).await.unwrap().len(), 1);
+    assert_eq!(live(store.reader(), None).await.unwrap().len(), 1);
     assert!(!open_list(store, "a", "1").await, "it is none any more");
 }
 

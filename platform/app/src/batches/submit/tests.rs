@@ -45,9 +45,9 @@ async fn a_batch_is_whole_when_it_is_answered_and_then_fed() {
     assert_eq!(request.state, RequestState::Accepted);
     assert!(attempts_of(&world, &accepted.request_id).await.is_empty());
 
-    let fed = batches::feed(&world.app).await.unwrap();
+    let fed = batches::feed(&world.app, None).await.unwrap();
     assert_eq!(fed.queued, 256);
-    assert_eq!(batches::feed(&world.app).await.unwrap().queued, 0, "the window is full");
+    assert_eq!(batches::feed(&world.app, None).await.unwrap().queued, 0, "the window is full");
     let attempts = attempts_of(&world, &accepted.request_id).await;
     let shown: Vec<&str> = attempts.iter().map(|one| one.queued.to_shown.as_str()).collect();
     assert_eq!(shown, to[..256].iter().map(String::as_str).collect::<Vec<_>>());
@@ -66,13 +66,13 @@ async fn a_batch_that_is_sent_too_late_goes_on_in_the_morning() {
     world.clock.advance_ms(8 * 3_600_000);
     let accepted = send(&world, &batch("13800000001,13800000002"), None).await.unwrap();
     let caller = world.caller::<ReadCalls>();
-    assert_eq!(batches::feed(&world.app).await.unwrap().queued, 0);
+    assert_eq!(batches::feed(&world.app, None).await.unwrap().queued, 0);
     let view = batches::get(&world.app, &caller, &accepted.request_id).await.unwrap();
     let morning = world.app.clock().now().plus_ms(10 * 3_600_000);
     assert_eq!((view.closed_until, view.progress.waiting()), (Some(morning), 2));
 
     world.clock.advance_ms(10 * 3_600_000);
-    assert_eq!(batches::feed(&world.app).await.unwrap().queued, 2);
+    assert_eq!(batches::feed(&world.app, None).await.unwrap().queued, 2);
     let view = batches::get(&world.app, &caller, &accepted.request_id).await.unwrap();
     assert_eq!(view.closed_until, None);
 }
@@ -221,7 +221,7 @@ async fn half_a_batch_is_dropped_by_the_next_start() {
     let id = RequestId::new(world.app.ids().mint(IdKind::Request));
     let account = AccountId::new(ACCOUNT);
     leave_half(&world, &id).await;
-    assert!(batches::feed(&world.app).await.unwrap().batches.is_empty(), "it is nothing yet");
+    assert!(batches::feed(&world.app, None).await.unwrap().batches.is_empty(), "it is nothing yet");
     assert!(batches::get(&world.app, &world.caller::<ReadCalls>(), &id).await.is_err());
     let whole = send(&world, &batch("13800100001"), None).await.unwrap();
     assert_eq!(discard_unready(&world.app).await.unwrap(), 1);

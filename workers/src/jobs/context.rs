@@ -3,26 +3,28 @@
 use std::sync::Arc;
 
 use apalis::prelude::{Task, TaskBuilder};
-use tokio::sync::Notify;
+use tokio::sync::{Mutex, Notify};
+use tokio_util::sync::CancellationToken;
 use yunling_app::App;
 use yunling_store::JobPool;
 
 use super::worker::Job;
 use super::{on_postgres, on_sqlite};
 
-/// Jobs that one worker takes at once. Its jobs are short; long ones would need a queue with 1.
-pub(super) const BATCH: usize = 4;
-
 /// What jobs work with. Cheap to clone.
 #[derive(Clone)]
-pub(crate) struct Desk {
+pub(crate) struct JobContext {
     app: App,
     poked: Arc<Notify>,
+    /// Tells long jobs to return early.
+    pub(super) stopping: CancellationToken,
+    /// Lets the concurrent jobs of one queue take turns at the database.
+    pub(super) turn: Arc<Mutex<()>>,
 }
 
-impl Desk {
+impl JobContext {
     pub(crate) fn new(app: App, poked: Arc<Notify>) -> Self {
-        Self { app, poked }
+        Self { app, poked, stopping: CancellationToken::new(), turn: Arc::default() }
     }
 
     pub(crate) fn app(&self) -> &App {

@@ -1,0 +1,73 @@
+//! Tracks the batches and campaigns whose queued numbers must not be dialled.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use parking_lot::RwLock;
+use yunling_app::App;
+use yunling_app::batches::hours::closed_until;
+use yunling_app::campaigns::feed::halt_rule;
+use yunling_domain::RequestId;
+use yunling_store::batches::BatchState;
+use yunling_store::{StoreError, batches, campaigns};
+
+const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
+
+/// What keeps the numbers of a batch or a campaign from being dialled.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Halt {
+    /// It goes on later.
+    Paused,
+    /// It goes on by itself, when batches may call again.
+    Closed,
+    /// Its numbers only get their results.
+    Cancelled,
+    /// It is a campaign, and its number goes back by this rule.
+    Withdrawn(&'static str),
+}
+
+/// Halted batches and campaigns, as of the last refresh.
+#[derive(Debug, Default)]
+pub(crate) struct Halted(RwLock<HashMap<RequestId, Halt>>);
+
+impl Halted {
+    pub(crate) fn of(&self, id: &RequestId) -> Option<Halt> {
+        self.0.read().get(id).copied()
+    }
+
+    /// Must succeed once before the first call is dialled.
+    pub(crate) async fn refresh(&self, app: &App) -> Result<(), StoreError> {
+        let (reader, now) = (app.store().reader(), app.clock().now());
+        let batches = batches::platform_side::live(reader, None).await?;
+        let campaigns = campaigns::platform_side::live(reader, None).await?;
+        let waiting: f64 = batches.iter().map(|live| f64::from(live.batch.unqueued)).sum();
+        metrics::gauge!("yunling_batch_numbers_waiting").set(waiting);
+        metrics::gauge!("yunling_campaigns_live").set(campaigns.len() as f64);
+        let batches = batches.into_iter().filter_map(|live| {
+            let halt = match live.batch.state {
+                BatchState::Paused => Halt::Paused,
+                BatchState::Cancelled => Halt::Cancelled,
+                BatchState::Running if closed_until(app, &live.batch.account, now).is_some() => {
+                    Halt::Closed
+                }
+                BatchState::Loading | BatchState::Running | BatchState::Finished => return None,
+            };
+            Some((live.batch.request_id, halt))
+        });
+        let campaigns = campaigns.into_iter().filter_map(|campaign| {
+            halt_rule(&campaign).map(|rule| (campaign.id, Halt::Withdrawn(rule)))
+        });
+        *self.0.write() = batches.chain(campaigns).collect();
+        Ok(())
+    }
+
+    pub(crate) async fn watch(self: Arc<Self>, app: App) {
+        loop {
+            tokio::time::sleep(REFRESH_INTERVAL).await;
+            if let Err(error) = self.refresh(&app).await {
+                tracing::warn!(%error, "failed to read paused batches and campaigns");
+            }
+        }
+    }
+}
