@@ -1,20 +1,22 @@
-//! Down to the telephone's 8 kHz, without aliases.
-//!
-//! A Kaiser-windowed sinc, evaluated as a polyphase filter for the exact ratio of the two rates.
-//! The own filter is here because audio-codec's resampler has 24 taps at any ratio: from 48 kHz that
-//! lets through most of what lies between 4 and 8 kHz.
+//! Resamples audio to 8 kHz with rubato's anti-aliasing sinc filter.
+#![expect(
+    clippy::expect_used,
+    reason = "rubato fails only on a zero rate or on wrong buffer sizes"
+)]
 
-use std::f64::consts::PI;
-use std::ops::Range;
+use rubato::audioadapter_buffers::direct::InterleavedSlice;
+use rubato::{
+    Async, FixedAsync, Resampler as _, SincInterpolationParameters, SincInterpolationType,
+    WindowFunction,
+};
 
 use crate::encoded::TELEPHONE_RATE_HZ;
 
-/// Half power here; with the window's slopes speech passes to 3.4 kHz and 4.3 kHz is stopped.
-const CUTOFF_HZ: f64 = 3800.0;
-/// Length of each wing of the filter in seconds: 24 samples at 8 kHz.
-const WING_S: f64 = 24.0 / 8000.0;
-/// Kaiser's β: stops by some 60 dB.
-const BETA: f64 = 5.65;
+/// Passes speech up to 3.4 kHz and stops 4.3 kHz.
+const CUTOFF_HZ: f32 = 3800.0;
+const FILTER_MS: usize = 6;
+/// Input samples per call to rubato.
+const CHUNK: usize = 1024;
 
 /// Resamples to 8 kHz. Audio at 8 kHz is returned as it is.
 pub(crate) fn to_telephone_rate(samples: Vec<f32>, rate_hz: u32) -> Vec<f32> {
@@ -31,134 +33,78 @@ pub(crate) fn to_telephone_rate(samples: Vec<f32>, rate_hz: u32) -> Vec<f32> {
 /// Resamples to 8 kHz piece by piece, so that a long file is never whole in memory at its own rate.
 pub(crate) struct Resampler {
     rate_hz: u32,
-    /// None where there is nothing to be done.
-    filter: Option<Polyphase>,
-    /// The end of the input, as far as it is needed still.
+    /// `None` for audio that is at 8 kHz already.
+    filter: Option<Async<f32>>,
+    /// Input that does not fill a chunk yet.
     held: Vec<f32>,
-    /// Where in the input that begins.
-    held_from: u64,
-    /// The next output.
-    next: u64,
+    inputs: u64,
+    outputs: u64,
+    /// Outputs of the leading silence that are still to be dropped.
+    skip: usize,
 }
 
 impl Resampler {
-    /// From so many hertz, which are not 0.
+    /// `rate_hz` must not be 0.
     pub(crate) fn from_rate(rate_hz: u32) -> Self {
-        let filter = (rate_hz != TELEPHONE_RATE_HZ).then(|| Polyphase::new(rate_hz));
-        Self { rate_hz, filter, held: Vec::new(), held_from: 0, next: 0 }
+        let mut this =
+            Self { rate_hz, filter: None, held: Vec::new(), inputs: 0, outputs: 0, skip: 0 };
+        if rate_hz == TELEPHONE_RATE_HZ {
+            return this;
+        }
+        let (from, to) = (rate_hz as usize, TELEPHONE_RATE_HZ as usize);
+        let taps = (from * FILTER_MS).div_ceil(1000).next_multiple_of(8);
+        let parameters = SincInterpolationParameters {
+            f_cutoff: Some(2.0 * CUTOFF_HZ / to as f32),
+            interpolation: SincInterpolationType::Linear,
+            ..SincInterpolationParameters::new(taps, WindowFunction::Blackman)
+        };
+        let filter =
+            Async::new_sinc(to as f64 / from as f64, 1.0, &parameters, CHUNK, 1, FixedAsync::Input);
+        this.filter = Some(filter.expect("a positive ratio"));
+        // Silence pads the filter's delay to a whole number of output samples.
+        let periods =
+            (taps..taps + to).find(|outputs| (outputs * from).is_multiple_of(to)).unwrap_or(to);
+        this.held = vec![0.0; (periods * from / to).saturating_sub(taps / 2)];
+        this.skip = periods - 1;
+        this
     }
 
-    /// Takes more input, and appends the output that it settles.
+    /// Takes more input and appends the output that is ready.
     pub(crate) fn push(&mut self, samples: &[f32], resampled: &mut Vec<f32>) {
-        let Some(filter) = &self.filter else {
-            resampled.extend_from_slice(samples);
-            return;
+        let Some(filter) = &mut self.filter else {
+            return resampled.extend_from_slice(samples);
         };
+        self.inputs += samples.len() as u64;
         self.held.extend_from_slice(samples);
-        let taken = self.held_from + self.held.len() as u64;
-        while filter.inputs_of(self.next).end <= taken {
-            resampled.push(filter.output(&self.held, self.held_from, self.next));
-            self.next += 1;
+        for chunk in self.held.chunks_exact(CHUNK) {
+            let room = filter.output_frames_max();
+            let mut block = vec![0.0; room];
+            let input = InterleavedSlice::new(chunk, 1, CHUNK).expect("one channel");
+            let mut output = InterleavedSlice::new_mut(&mut block, 1, room).expect("one channel");
+            let (_, written) =
+                filter.process_into_buffer(&input, &mut output, None).expect("a full chunk");
+            let skipped = self.skip.min(written);
+            resampled.extend_from_slice(&block[skipped..written]);
+            self.skip -= skipped;
+            self.outputs += (written - skipped) as u64;
         }
-        let needed_from = filter.inputs_of(self.next).start.min(taken);
-        self.held.drain(..(needed_from - self.held_from) as usize);
-        self.held_from = needed_from;
+        self.held.drain(..self.held.len() / CHUNK * CHUNK);
     }
 
     /// Appends the rest, as if silence followed.
     pub(crate) fn finish(&mut self, resampled: &mut Vec<f32>) {
-        let Some(filter) = &self.filter else {
-            return;
-        };
-        let taken = self.held_from + self.held.len() as u64;
-        let length = (taken * u64::from(TELEPHONE_RATE_HZ)).div_ceil(self.rate_hz.into());
-        let rest = self.next..length;
-        resampled.extend(rest.map(|n| filter.output(&self.held, self.held_from, n)));
-        self.next = length;
-    }
-}
-
-/// Output n lies at input position n × step / phases.
-struct Polyphase {
-    step: u64,
-    phases: u64,
-    /// Input samples on each side of an output.
-    wing: usize,
-    /// `phases` rows of `2 × wing` coefficients.
-    rows: Vec<f32>,
-}
-
-impl Polyphase {
-    fn new(rate_hz: u32) -> Self {
-        let common = gcd(rate_hz, TELEPHONE_RATE_HZ);
-        let (step, phases) = (rate_hz / common, TELEPHONE_RATE_HZ / common);
-        let wing = (WING_S * f64::from(rate_hz)).ceil() as usize;
-        let mut rows = Vec::with_capacity(phases as usize * 2 * wing);
-        for phase in 0..phases {
-            let offset = f64::from(phase) / f64::from(phases);
-            let row = (0..2 * wing).map(|tap| {
-                // The tap's distance from the output, in seconds.
-                let distance = tap as f64 - (wing as f64 - 1.0) - offset;
-                impulse_response(distance / f64::from(rate_hz))
-            });
-            let row: Vec<f64> = row.collect();
-            // Each phase passes a constant unchanged.
-            let sum: f64 = row.iter().sum();
-            rows.extend(row.iter().map(|tap| (tap / sum) as f32));
+        let length = (self.inputs * u64::from(TELEPHONE_RATE_HZ)).div_ceil(self.rate_hz.into());
+        while self.outputs < length {
+            self.push(&[0.0; CHUNK], resampled);
         }
-        Polyphase { step: step.into(), phases: phases.into(), wing, rows }
+        resampled.truncate(resampled.len() - (self.outputs - length) as usize);
     }
-
-    /// The input around output n, without what would lie before the first sample.
-    fn inputs_of(&self, n: u64) -> Range<u64> {
-        let (whole, wing) = (n * self.step / self.phases, self.wing as u64);
-        (whole + 1).saturating_sub(wing)..whole + 1 + wing
-    }
-
-    /// Output n of an input of which `held` begins at sample `held_from`, no later than the output
-    /// needs it.
-    fn output(&self, held: &[f32], held_from: u64, n: u64) -> f32 {
-        let position = n * self.step;
-        let (whole, phase) = ((position / self.phases) as usize, (position % self.phases) as usize);
-        let width = 2 * self.wing;
-        let row = &self.rows[phase * width..(phase + 1) * width];
-        // The row's first tap lies on input sample `whole + 1 - wing`; outside the input is silence.
-        let before_start = (self.wing - 1).saturating_sub(whole);
-        let inputs = self.inputs_of(n);
-        let within = |at: u64| ((at - held_from) as usize).min(held.len());
-        let samples = &held[within(inputs.start)..within(inputs.end)];
-        let taps = row.iter().skip(before_start);
-        taps.zip(samples).map(|(tap, sample)| tap * sample).sum()
-    }
-}
-
-fn impulse_response(seconds: f64) -> f64 {
-    let inside = 1.0 - (seconds / WING_S).powi(2);
-    if inside <= 0.0 {
-        return 0.0;
-    }
-    let x = 2.0 * CUTOFF_HZ * seconds;
-    let sinc = if x.abs() < 1e-9 { 1.0 } else { (PI * x).sin() / (PI * x) };
-    sinc * bessel_i0(BETA * inside.sqrt())
-}
-
-/// The modified Bessel function of the first kind and order zero, by its power series.
-fn bessel_i0(x: f64) -> f64 {
-    let mut term = 1.0;
-    let mut sum = 1.0;
-    for k in 1..=25 {
-        term *= (x / 2.0 / f64::from(k)).powi(2);
-        sum += term;
-    }
-    sum
-}
-
-fn gcd(a: u32, b: u32) -> u32 {
-    if b == 0 { a } else { gcd(b, a % b) }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::f64::consts::PI;
+
     use super::*;
 
     const RATES_HZ: [u32; 8] = [11_025, 12_000, 16_000, 22_050, 24_000, 32_000, 44_100, 48_000];

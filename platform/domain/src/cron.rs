@@ -8,43 +8,31 @@
 use std::fmt;
 use std::str::FromStr;
 
-use chrono::{DateTime, Datelike, Days, LocalResult, NaiveDate, NaiveTime, TimeDelta, TimeZone};
+use chrono::{DateTime, NaiveDateTime, TimeDelta, TimeZone};
 use chrono_tz::Tz;
+use croner::parser::CronParser;
 use serde::{Deserialize, Serialize};
 
 use crate::Micros;
 
-/// The 29th of February is eight years away at most (2096 to 2104).
-const LOOK_DAYS: u64 = 8 * 366 + 1;
 /// Zones skip an hour as a rule, and a whole day where they cross the date line.
 const GAP_STEP_MIN: i64 = 15;
 const GAP_STEPS: i64 = 2 * 24 * 60 / GAP_STEP_MIN;
-const MONTHS: [&str; 12] =
-    ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
-const WEEKDAYS: [&str; 7] = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"];
+/// The name and range of each field.
+const FIELDS: [(&str, &str); 5] = [
+    ("minute", "0 to 59"),
+    ("hour", "0 to 23"),
+    ("day of the month", "1 to 31"),
+    ("month", "1 to 12"),
+    ("day of the week", "0 to 7"),
+];
 
 /// A recurring time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Cron {
     text: String,
-    minutes: Set,
-    hours: Set,
-    days: Set,
-    months: Set,
-    weekdays: Set,
-    /// Both kinds of days are limited: either will do.
-    either_day: bool,
-}
-
-/// Numbers below 64.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-struct Set(u64);
-
-impl Set {
-    const fn has(self, number: u32) -> bool {
-        self.0 & (1 << number) != 0
-    }
+    pattern: Box<croner::Cron>,
 }
 
 /// Not a recurring time: fault of the client.
@@ -55,93 +43,18 @@ pub enum BadCron {
         "expected five fields (minute, hour, day of the month, month, day of the week), found {0}"
     )]
     Fields(usize),
-    /// A field that is not of the form.
-    #[error("{field}: {found:?} is not of the form *, 5, 1-5, */2 or a list of these")]
-    Form {
-        /// Which one.
+    /// A malformed or out-of-range field.
+    #[error(
+        "{field}: expected {range}; {found:?} is out of range or not of the form *, 5, 1-5 (the smaller one first), */2 or a list of these"
+    )]
+    Field {
+        /// The field's name.
         field: &'static str,
-        /// What stands there.
+        /// Its valid range.
+        range: &'static str,
+        /// The invalid text.
         found: String,
     },
-    /// A number outside of its range, or a range that runs backwards.
-    #[error("{field}: expected {least} to {most}, the smaller one first, found {found:?}")]
-    Range {
-        /// Which one.
-        field: &'static str,
-        /// What stands there.
-        found: String,
-        /// The smallest number.
-        least: u32,
-        /// The greatest one.
-        most: u32,
-    },
-}
-
-/// What a field may hold.
-struct Field {
-    name: &'static str,
-    least: u32,
-    most: u32,
-    names: &'static [&'static str],
-}
-
-impl Field {
-    fn parse(&self, text: &str) -> Result<Set, BadCron> {
-        let mut set = 0;
-        for part in text.split(',') {
-            let (range, step) = match part.split_once('/') {
-                Some((range, step)) => {
-                    let step = self.plain(step, part)?;
-                    if step == 0 {
-                        return Err(self.form(part));
-                    }
-                    (range, Some(step))
-                }
-                None => (part, None),
-            };
-            let (from, to) = if range == "*" {
-                (self.least, self.most)
-            } else if let Some((from, to)) = range.split_once('-') {
-                (self.number(from, part)?, self.number(to, part)?)
-            } else {
-                let number = self.number(range, part)?;
-                // `5/15` runs from 5 to the field's end.
-                (number, if step.is_some() { self.most } else { number })
-            };
-            if from < self.least || to > self.most || from > to {
-                let (least, most) = (self.least, self.most);
-                return Err(BadCron::Range { field: self.name, found: shown(part), least, most });
-            }
-            let step = usize::try_from(step.unwrap_or(1)).unwrap_or(usize::MAX);
-            for number in (from..=to).step_by(step) {
-                set |= 1 << number;
-            }
-        }
-        Ok(Set(set))
-    }
-
-    fn number(&self, text: &str, part: &str) -> Result<u32, BadCron> {
-        let lower = text.to_ascii_lowercase();
-        if let Some(place) = self.names.iter().position(|name| *name == lower) {
-            return Ok(u32::try_from(place).unwrap_or(u32::MAX).saturating_add(self.least));
-        }
-        self.plain(text, part)
-    }
-
-    fn plain(&self, text: &str, part: &str) -> Result<u32, BadCron> {
-        if text.is_empty() || text.len() > 3 || !text.bytes().all(|byte| byte.is_ascii_digit()) {
-            return Err(self.form(part));
-        }
-        text.parse().map_err(|_| self.form(part))
-    }
-
-    fn form(&self, part: &str) -> BadCron {
-        BadCron::Form { field: self.name, found: shown(part) }
-    }
-}
-
-fn shown(part: &str) -> String {
-    part.chars().take(32).collect()
 }
 
 impl FromStr for Cron {
@@ -149,66 +62,48 @@ impl FromStr for Cron {
 
     fn from_str(text: &str) -> Result<Self, BadCron> {
         let fields: Vec<&str> = text.split_ascii_whitespace().collect();
-        let [minutes, hours, days, months, weekdays] = fields[..] else {
+        let [_, _, days, _, weekdays] = fields[..] else {
             return Err(BadCron::Fields(fields.len()));
         };
-        let field = |name, least, most, names| Field { name, least, most, names };
-        let weekday_set = field("day of the week", 0, 7, &WEEKDAYS).parse(weekdays)?;
-        Ok(Self {
-            text: fields.join(" "),
-            minutes: field("minute", 0, 59, &[]).parse(minutes)?,
-            hours: field("hour", 0, 23, &[]).parse(hours)?,
-            days: field("day of the month", 1, 31, &[]).parse(days)?,
-            months: field("month", 1, 12, &MONTHS).parse(months)?,
-            // 7 is 0.
-            weekdays: Set(weekday_set.0 | weekday_set.0 >> 7),
-            either_day: !days.starts_with('*') && !weekdays.starts_with('*'),
-        })
+        let both_days = days.starts_with('*') || weekdays.starts_with('*');
+        let parser = CronParser::builder().sloppy_ranges(true).dom_and_dow(both_days).build();
+        // croner's errors do not name the field, so each field is first parsed alone.
+        for (index, (field, range)) in FIELDS.into_iter().enumerate() {
+            let mut alone = ["*"; 5];
+            alone[index] = fields[index];
+            if !fields[index].bytes().all(|byte| byte.is_ascii_graphic())
+                || parser.parse(&alone.join(" ")).is_err()
+            {
+                let found = fields[index].chars().take(32).collect();
+                return Err(BadCron::Field { field, range, found });
+            }
+        }
+        let text = fields.join(" ");
+        let pattern = parser.parse(&text).map_err(|_| BadCron::Fields(fields.len()))?;
+        Ok(Self { text, pattern: Box::new(pattern) })
     }
 }
 
 impl Cron {
-    /// The first time after an instant, in a zone. A time that the zone's clocks skip comes right
-    /// after the gap, and one that they show twice comes once. Nothing where no day fits (the 30th of
-    /// February).
+    /// The first time after an instant, in a zone. A time skipped by daylight saving comes right after
+    /// the gap, and a repeated time comes once. `None` if no day matches (30 February).
     pub fn next_after(&self, zone: Tz, after: Micros) -> Option<Micros> {
-        let utc = DateTime::from_timestamp(after.second(), 0)?;
-        let today = utc.with_timezone(&zone).date_naive();
-        (0..=LOOK_DAYS)
-            .map_while(|ahead| today.checked_add_days(Days::new(ahead)))
-            .filter(|day| self.is_on(*day))
-            .flat_map(|day| self.times().map(move |time| (day, time)))
-            .filter_map(|(day, time)| instant(zone, day, time))
+        let next = |local: &NaiveDateTime| self.pattern.find_next_occurrence(local, false).ok();
+        // Start a little earlier: a skipped time is moved forward by up to one step past the gap.
+        let from = DateTime::from_timestamp(after.second() - GAP_STEP_MIN * 60, 0)?;
+        let from = from.with_timezone(&zone).naive_local();
+        std::iter::successors(next(&from), next)
+            .filter_map(|local| instant(zone, local))
             .find(|at| *at > after)
-    }
-
-    fn is_on(&self, day: NaiveDate) -> bool {
-        let of_month = self.days.has(day.day());
-        let of_week = self.weekdays.has(day.weekday().num_days_from_sunday());
-        let fits = if self.either_day { of_month || of_week } else { of_month && of_week };
-        fits && self.months.has(day.month())
-    }
-
-    /// Minutes from midnight.
-    fn times(&self) -> impl Iterator<Item = i64> + use<> {
-        let (hours, minutes) = (self.hours, self.minutes);
-        (0..24).filter(move |hour| hours.has(*hour)).flat_map(move |hour| {
-            let in_hour = (0..60).filter(move |minute| minutes.has(*minute));
-            in_hour.map(move |minute| i64::from(hour) * 60 + i64::from(minute))
-        })
     }
 }
 
-fn instant(zone: Tz, day: NaiveDate, minute: i64) -> Option<Micros> {
-    let wanted = day.and_time(NaiveTime::MIN) + TimeDelta::minutes(minute);
-    (0..=GAP_STEPS).find_map(|step| {
-        match zone.from_local_datetime(&(wanted + TimeDelta::minutes(step * GAP_STEP_MIN))) {
-            LocalResult::Single(at) | LocalResult::Ambiguous(at, _) => {
-                Some(Micros(at.timestamp_micros()))
-            }
-            LocalResult::None => None,
-        }
-    })
+fn instant(zone: Tz, local: NaiveDateTime) -> Option<Micros> {
+    (0..=GAP_STEPS)
+        .find_map(|step| {
+            zone.from_local_datetime(&(local + TimeDelta::minutes(step * GAP_STEP_MIN))).earliest()
+        })
+        .map(|at| Micros(at.timestamp_micros()))
 }
 
 impl fmt::Display for Cron {

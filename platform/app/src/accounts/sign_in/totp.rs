@@ -2,28 +2,18 @@
 //! what all of them know. Pure: the time is an argument.
 
 use aws_lc_rs::constant_time::verify_slices_are_equal;
-use aws_lc_rs::hmac;
+use totp_rs::{Builder, Secret};
 use yunling_domain::Micros;
 
 const STEP_S: i64 = 30;
-const DIGITS: usize = 6;
 /// A telephone's clock may be off by so many steps.
 const STEPS_OFF: i64 = 1;
 const ISSUER: &str = "Yunling";
-/// RFC 4648 §6.
-const ALPHABET: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
 /// The code of one step.
 fn code(secret: &[u8], step: i64) -> String {
-    let key = hmac::Key::new(hmac::HMAC_SHA1_FOR_LEGACY_USE_ONLY, secret);
-    let tag = hmac::sign(&key, &step.to_be_bytes());
-    let tag = tag.as_ref();
-    // RFC 4226 §5.3: four bytes from where the last half-byte says.
-    let at = usize::from(tag[tag.len() - 1] & 0x0f);
-    let mut number = [0; 4];
-    number.copy_from_slice(&tag[at..at + 4]);
-    let number = u32::from_be_bytes(number) & 0x7fff_ffff;
-    format!("{:0DIGITS$}", number % 10_u32.pow(DIGITS as u32))
+    let totp = Builder::new().with_secret(secret).build_noncompliant();
+    totp.generate((step * STEP_S).unsigned_abs()).to_string()
 }
 
 /// The step whose code was typed, where it is a present one and later than the last that was used.
@@ -39,21 +29,7 @@ pub(super) fn step_of(secret: &[u8], typed: &str, last_used: i64, now: Micros) -
 
 /// A secret as people type it.
 pub(super) fn base32(bytes: &[u8]) -> String {
-    let mut text = String::new();
-    let (mut held, mut bits) = (0_u32, 0);
-    for byte in bytes {
-        held = held << 8 | u32::from(*byte);
-        bits += 8;
-        while bits >= 5 {
-            bits -= 5;
-            text.push(char::from(ALPHABET[(held >> bits & 31) as usize]));
-        }
-        held &= (1 << bits) - 1;
-    }
-    if bits > 0 {
-        text.push(char::from(ALPHABET[(held << (5 - bits) & 31) as usize]));
-    }
-    text
+    Secret::from(bytes).to_base32()
 }
 
 /// What an authenticator app reads from a QR code.
@@ -65,11 +41,7 @@ pub(super) fn uri(secret: &[u8], email: &str) -> String {
 /// What the app of somebody who typed this secret shows now.
 #[cfg(test)]
 pub(super) fn code_now(secret: &str, now: Micros) -> String {
-    let value = |char: u8| ALPHABET.iter().position(|of| *of == char).unwrap_or_default();
-    let bits = secret.bytes().flat_map(|char| (0..5).rev().map(move |bit| value(char) >> bit & 1));
-    let bits: Vec<usize> = bits.collect();
-    let bytes = bits.chunks_exact(8).map(|byte| byte.iter().fold(0, |sum, bit| sum << 1 | bit));
-    code(&bytes.map(|byte| byte as u8).collect::<Vec<_>>(), now.second().div_euclid(STEP_S))
+    code(&Secret::try_from_base32(secret).unwrap_or_default(), now.second().div_euclid(STEP_S))
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! The small address grammars of `yunling.yaml`.
 
 use crate::config::yaml::Parsed;
+use ipnet::IpNet;
 use serde::{Deserialize, Deserializer};
 use std::fmt;
 use std::net::{IpAddr, SocketAddr};
@@ -8,47 +9,27 @@ use std::str::FromStr;
 
 /// A range of addresses, `10.0.0.0/8` or `fd00::/8`; a bare address is a range of one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Cidr {
-    address: IpAddr,
-    prefix: u8,
-}
+pub struct Cidr(IpNet);
 
 impl Cidr {
     /// Whether the address lies in the range. An IPv4 address that comes mapped into IPv6
     /// (`::ffff:a.b.c.d`) is looked at as the IPv4 address that it is.
     pub fn contains(&self, address: IpAddr) -> bool {
-        match (self.address, address.to_canonical()) {
-            (IpAddr::V4(range), IpAddr::V4(one)) => {
-                let shift = 32 - u32::from(self.prefix);
-                u64::from(range.to_bits()) >> shift == u64::from(one.to_bits()) >> shift
-            }
-            (IpAddr::V6(range), IpAddr::V6(one)) => {
-                let shift = 128 - u32::from(self.prefix);
-                range.to_bits().checked_shr(shift).unwrap_or(0)
-                    == one.to_bits().checked_shr(shift).unwrap_or(0)
-            }
-            _ => false,
-        }
+        self.0.contains(&address.to_canonical())
     }
 
     /// Whether every address of the other range lies in this one.
     pub fn covers(&self, other: &Self) -> bool {
-        self.address.is_ipv4() == other.address.is_ipv4()
-            && self.prefix <= other.prefix
-            && self.contains(other.address)
-    }
-
-    fn is_one_address(&self) -> bool {
-        self.prefix == if self.address.is_ipv4() { 32 } else { 128 }
+        self.0.contains(&other.0)
     }
 }
 
 impl fmt::Display for Cidr {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.is_one_address() {
-            return write!(f, "{}", self.address);
+        if self.0.prefix_len() == self.0.max_prefix_len() {
+            return write!(f, "{}", self.0.addr());
         }
-        write!(f, "{}/{}", self.address, self.prefix)
+        write!(f, "{}", self.0)
     }
 }
 
@@ -56,21 +37,15 @@ impl FromStr for Cidr {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let expected =
-            || format!("expected a range of addresses such as 10.0.0.0/8, found {text:?}");
-        let (address, prefix) = match text.split_once('/') {
-            Some((address, prefix)) => (address, Some(prefix)),
-            None => (text, None),
-        };
-        let address: IpAddr = address.trim().parse().map_err(|_| expected())?;
-        let bits: u8 = if address.is_ipv4() { 32 } else { 128 };
-        let prefix = match prefix {
-            Some(prefix) => {
-                prefix.trim().parse().ok().filter(|length| *length <= bits).ok_or_else(expected)?
+        let range = || match text.split_once('/') {
+            Some((address, prefix)) => {
+                IpNet::new(address.trim().parse().ok()?, prefix.trim().parse().ok()?).ok()
             }
-            None => bits,
+            None => text.trim().parse::<IpAddr>().ok().map(IpNet::from),
         };
-        Ok(Self { address, prefix })
+        range().map(Self).ok_or_else(|| {
+            format!("expected a range of addresses such as 10.0.0.0/8, found {text:?}")
+        })
     }
 }
 
