@@ -321,20 +321,7 @@ pub async fn list(
     if let Some(result) = filter.result {
         find = find.filter(Column::Result.eq(i16::from(result)));
     }
-    if let Some(cursor) = &page.after {
-        find = find.filter(compare::after(
-            Column::StartedAt,
-            cursor.at,
-            Column::CallId,
-            cursor.id.as_str(),
-        ));
-    }
-    let rows = find
-        .order_by_desc(Column::StartedAt)
-        .order_by_desc(Column::CallId)
-        .limit(page.rows() + 1)
-        .all(connection)
-        .await?;
+    let rows = page.select(find, Column::StartedAt, Column::CallId).all(connection).await?;
     let rows = rows.into_iter().map(Cdr::try_from).collect::<Result<Vec<_>, _>>()?;
     Ok(Page::cut(rows, page, |row| Cursor { at: row.started_at, id: row.call_id.to_string() }))
 }

@@ -136,20 +136,7 @@ pub async fn list(
     if let Some(subject) = &filter.subject {
         find = find.filter(Column::Subject.eq(subject.as_str()));
     }
-    if let Some(cursor) = &page.after {
-        find = find.filter(compare::after(
-            Column::CreatedAt,
-            cursor.at,
-            Column::ConversationId,
-            cursor.id.as_str(),
-        ));
-    }
-    let rows = find
-        .order_by_desc(Column::CreatedAt)
-        .order_by_desc(Column::ConversationId)
-        .limit(page.rows() + 1)
-        .all(connection)
-        .await?;
+    let rows = page.select(find, Column::CreatedAt, Column::ConversationId).all(connection).await?;
     let rows = rows.into_iter().map(Click::from).collect();
     Ok(Page::cut(rows, page, |row: &Click| Cursor {
         at: row.created_at,

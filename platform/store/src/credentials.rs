@@ -239,16 +239,7 @@ pub async fn list_keys(
     page: &PageRequest,
 ) -> Result<Page<Credential>, StoreError> {
     let mut find = keys_of(account);
-    if let Some(cursor) = &page.after {
-        let id = cursor.id.as_str();
-        find = find.filter(compare::after(Column::CreatedAt, cursor.at, Column::Id, id));
-    }
-    let rows = find
-        .order_by_desc(Column::CreatedAt)
-        .order_by_desc(Column::Id)
-        .limit(page.rows() + 1)
-        .all(connection)
-        .await?;
+    let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     let keys = rows.into_iter().map(Credential::try_from).collect::<Result<Vec<_>, _>>()?;
     let place = |key: &Credential| Cursor { at: key.created_at, id: key.id.clone() };
     Ok(Page::cut(keys, page, place))

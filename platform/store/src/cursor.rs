@@ -1,8 +1,9 @@
 //! Cursor paging: a page ends in an opaque cursor, which is the key of its last row.
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use sea_orm::{EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select};
 use yunling_domain::Micros;
 
-use crate::StoreError;
+use crate::{StoreError, compare};
 
 /// The longest page that is given.
 pub const MAX_PAGE: u32 = 500;
@@ -51,6 +52,19 @@ pub struct PageRequest {
 impl PageRequest {
     pub(crate) fn rows(&self) -> u64 {
         u64::from(self.limit.clamp(1, MAX_PAGE))
+    }
+
+    /// Limits a query to this page, newest first, plus one row for [`Page::cut`].
+    pub(crate) fn select<E: EntityTrait>(
+        &self,
+        mut find: Select<E>,
+        instant: E::Column,
+        key: E::Column,
+    ) -> Select<E> {
+        if let Some(cursor) = &self.after {
+            find = find.filter(compare::after(instant, cursor.at, key, cursor.id.as_str()));
+        }
+        find.order_by_desc(instant).order_by_desc(key).limit(self.rows() + 1)
     }
 }
 

@@ -130,20 +130,7 @@ pub async fn list(
     if let Some(number) = number {
         find = find.filter(Column::Number.eq(number));
     }
-    if let Some(cursor) = &page.after {
-        find = find.filter(compare::after(
-            Column::AddedAt,
-            cursor.at,
-            Column::Number,
-            cursor.id.as_str(),
-        ));
-    }
-    let rows = find
-        .order_by_desc(Column::AddedAt)
-        .order_by_desc(Column::Number)
-        .limit(page.rows() + 1)
-        .all(connection)
-        .await?;
+    let rows = page.select(find, Column::AddedAt, Column::Number).all(connection).await?;
     let rows = rows.into_iter().map(Listed::from).collect();
     Ok(Page::cut(rows, page, |row: &Listed| Cursor { at: row.added_at, id: row.number.clone() }))
 }

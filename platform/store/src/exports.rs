@@ -247,20 +247,7 @@ pub async fn list(
     page: &PageRequest,
 ) -> Result<Page<Export>, StoreError> {
     let mut find = Entity::find().filter(Column::Account.eq(account.as_str()));
-    if let Some(cursor) = &page.after {
-        find = find.filter(compare::after(
-            Column::CreatedAt,
-            cursor.at,
-            Column::Id,
-            cursor.id.as_str(),
-        ));
-    }
-    let rows = find
-        .order_by_desc(Column::CreatedAt)
-        .order_by_desc(Column::Id)
-        .limit(page.rows() + 1)
-        .all(connection)
-        .await?;
+    let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     let rows = rows.into_iter().map(Export::try_from).collect::<Result<Vec<_>, _>>()?;
     let key = |row: &Export| Cursor { at: row.ordered.created_at, id: row.ordered.id.clone() };
     Ok(Page::cut(rows, page, key))

@@ -33,6 +33,7 @@ mod open;
 mod other_nodes;
 mod statistics;
 mod store;
+pub mod transition;
 mod writer;
 
 pub mod api_requests;

@@ -362,20 +362,7 @@ pub async fn list(
     if let Some(conversation) = &filter.conversation {
         find = find.filter(Column::ConversationId.eq(conversation.as_str()));
     }
-    if let Some(cursor) = &page.after {
-        find = find.filter(compare::after(
-            Column::CreatedAt,
-            cursor.at,
-            Column::Id,
-            cursor.id.as_str(),
-        ));
-    }
-    let rows = find
-        .order_by_desc(Column::CreatedAt)
-        .order_by_desc(Column::Id)
-        .limit(page.rows() + 1)
-        .all(connection)
-        .await?;
+    let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     Ok(Page::cut(read_all(rows)?, page, |row| Cursor {
         at: row.begun.created_at,
         id: row.begun.id.to_string(),

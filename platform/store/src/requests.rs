@@ -262,20 +262,7 @@ pub async fn list(
     if let Some(kind) = filter.kind {
         find = find.filter(Column::Kind.eq(kind.as_str()));
     }
-    if let Some(cursor) = &page.after {
-        find = find.filter(compare::after(
-            Column::CreatedAt,
-            cursor.at,
-            Column::Id,
-            cursor.id.as_str(),
-        ));
-    }
-    let rows = find
-        .order_by_desc(Column::CreatedAt)
-        .order_by_desc(Column::Id)
-        .limit(page.rows() + 1)
-        .all(connection)
-        .await?;
+    let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     let rows = rows.into_iter().map(Request::try_from).collect::<Result<Vec<_>, _>>()?;
     Ok(Page::cut(rows, page, |row| Cursor {
         at: row.accepted.created_at,

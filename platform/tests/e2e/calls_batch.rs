@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::support::operator::Operator;
 use crate::support::phones::{assert_nobody_was_called_twice, phones};
 use crate::support::tenant::{ACCOUNT, APPID, TOKEN};
 use crate::support::world::{Plan, World};
@@ -99,6 +100,7 @@ async fn every_number_has_one_result() {
     let called: BTreeSet<&str> = phones.iter().map(|phone| phone.to.as_str()).collect();
     let expected: BTreeSet<&str> = wanted.iter().map(|(to, _)| to.as_str()).collect();
     assert_eq!(called, expected);
+    Operator::of(&world.node).wait_for_job("feed_batches").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -9,6 +9,7 @@ use crate::support::PATIENCE;
 use crate::support::api::notice_body;
 use crate::support::batch::{self, by_number};
 use crate::support::campaign::{always, change, lines, start, wait_until};
+use crate::support::operator::Operator;
 use crate::support::phones::{assert_nobody_was_called_twice, phones};
 use crate::support::tenant::ACCOUNT;
 use crate::support::world::{Plan, World};
@@ -67,6 +68,7 @@ async fn every_number_is_called_and_counted() {
     assert_nobody_was_called_twice(&phones);
     let called: BTreeSet<&str> = phones.iter().map(|phone| phone.to.as_str()).collect();
     assert_eq!(called, numbers.iter().map(String::as_str).collect());
+    Operator::of(&world.node).wait_for_job("feed_campaigns").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -25,13 +25,6 @@ const SLOW: Duration = Duration::from_millis(100);
 /// A dead node is believed to live for half a minute.
 const TAKE_OVER: Duration = Duration::from_secs(90);
 
-/// What one of the queues of the operator's page says.
-async fn queue(operator: &Operator, name: &str) -> Value {
-    let jobs = operator.ask(Method::GET, "/api/v1/jobs").await;
-    let queues = jobs["queues"].as_array().unwrap().clone();
-    queues.into_iter().find(|queue| queue["name"] == name).unwrap()
-}
-
 /// The node that is in the middle of writing an export.
 async fn writer_of(store: &Store, id: &str) -> String {
     let deadline = Instant::now() + PATIENCE;
@@ -69,7 +62,7 @@ async fn what_a_killed_worker_was_at_is_taken_over_by_the_other() {
     };
     let push = order("/api/v1/cdrs/push", &json!({ "since": legs::stamp(0) })).await;
     let file = order("/api/v1/cdr-exports", &json!({ "format": "csv" })).await;
-    assert_eq!(queue(&operator, "exports").await["waiting"], 2, "nobody works yet");
+    assert_eq!(operator.queue("exports").await["waiting"], 2, "nobody works yet");
 
     let mut workers =
         [Worker::start_beside(&node, "10001").await, Worker::start_beside(&node, "10002").await];
@@ -116,7 +109,7 @@ async fn what_a_killed_worker_was_at_is_taken_over_by_the_other() {
     // The operator sees that a process ended in the midst of it.
     let deadline = Instant::now() + TAKE_OVER;
     loop {
-        let exports = queue(&operator, "exports").await;
+        let exports = operator.queue("exports").await;
         if exports["lastError"].as_str().is_some_and(|error| error.contains(&at_it)) {
             assert_eq!(exports["waiting"], 0, "{exports}");
             break;

@@ -44,6 +44,12 @@ async fn the_whole_role_delivers_and_its_jobs_run() {
     for queue in ["wake_delivery", "sweep", "retention", "dead_endpoints"] {
         until(&format!("a job of {queue} is done"), async || done(&world, queue).await > 0).await;
     }
+    let payloads = match world.app.store().job_pool() {
+        JobPool::Sqlite(_) => "SELECT CAST(job AS TEXT) FROM Jobs",
+        JobPool::Postgres(_) => "SELECT convert_from(job, 'UTF8') FROM apalis.jobs",
+    };
+    let endpoint = world.delivery("1").await.0.endpoint_id;
+    assert!(world.texts(payloads).await.contains(&format!(r#"{{"endpoint":{endpoint}}}"#)));
     let known = idempotency::lookup(world.app.store().reader(), &key, "sha").await.unwrap();
     assert_eq!(known, Known::New, "kept for 24 h and no longer");
 

@@ -2,6 +2,7 @@
 
 use super::get::{BatchView, not_found, view};
 use crate::auth::{Granted, SendNotices};
+use crate::requests::control;
 use crate::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_domain::error_code::CONFLICT;
@@ -44,39 +45,15 @@ pub async fn change(
 ) -> Result<BatchView, AppError> {
     let now = app.clock().now();
     let (account, request) = (caller.account().clone(), id.clone());
-    let entry = AuditEntry {
-        at: now,
-        account: account.clone(),
-        who: caller.who().to_owned(),
-        action: change.action().to_owned(),
-        object: format!("batch/{id}"),
-        detail: serde_json::json!({}),
-    };
-    let changed = app
-        .store()
-        .writer()
-        .write(Lane::Live, move |tx| {
-            Box::pin(async move {
-                let changed = match change {
-                    Change::Pause => batches::pause(tx, &account, &request).await?,
-                    Change::Resume => batches::resume(tx, &account, &request, now).await?,
-                    Change::Cancel => batches::cancel(tx, &account, &request, now).await?,
-                };
-                if changed == Some(Changed::Yes) {
-                    audit::append(tx, &entry).await?;
-                }
-                Ok(changed)
+    control::apply(app, caller, id, change.action(), move |tx| {
+        Box::pin(async move {
+            Ok(match change {
+                Change::Pause => batches::pause(tx, &account, &request).await?,
+                Change::Resume => batches::resume(tx, &account, &request, now).await?,
+                Change::Cancel => batches::cancel(tx, &account, &request, now).await?,
             })
         })
-        .await?;
-    match changed {
-        None => return Err(not_found(id)),
-        Some(Changed::NotIn(state)) => {
-            let detail = format!("the batch is {}", state.as_str());
-            return Err(AppError::new(CONFLICT).with_detail(detail));
-        }
-        Some(Changed::Yes | Changed::AlreadySo) => {}
-    }
-    app.poke().dispatcher();
+    })
+    .await?;
     view(app, caller, id).await
 }

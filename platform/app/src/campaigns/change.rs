@@ -4,6 +4,7 @@ use super::get::{CampaignView, view};
 use super::not_found;
 use super::recur::next_time;
 use crate::auth::{Granted, SendNotices};
+use crate::requests::control;
 use crate::{App, AppError};
 use yunling_domain::cron::Cron;
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, INTERNAL, QUEUE_FULL};
@@ -67,54 +68,25 @@ pub async fn run(
     };
     let missed = missed(&campaign, now).filter(|_| change == Change::Resume);
     let (account, request) = (caller.account().clone(), id.clone());
-    let entry = AuditEntry {
-        at: now,
-        account: account.clone(),
-        who: caller.who().to_owned(),
-        action: change.action().to_owned(),
-        object: format!("campaign/{id}"),
-        detail: serde_json::json!({}),
-    };
-    let changed = app
-        .store()
-        .writer()
-        .write(Lane::Live, move |tx| {
-            Box::pin(async move {
-                let changed = match change {
-                    Change::Start => {
-                        campaigns::start(tx, &account, &request, first_fire, now).await?
+    control::apply(app, caller, id, change.action(), move |tx| {
+        Box::pin(async move {
+            Ok(match change {
+                Change::Start => campaigns::start(tx, &account, &request, first_fire, now).await?,
+                Change::Pause => campaigns::pause(tx, &account, &request, now).await?,
+                Change::Resume => {
+                    let resumed = campaigns::resume(tx, &account, &request).await?;
+                    if let Some((due, next)) = missed
+                        && resumed == Some(Changed::Yes)
+                    {
+                        next_fire(tx, &request, due, next).await?;
                     }
-                    Change::Pause => campaigns::pause(tx, &account, &request, now).await?,
-                    Change::Resume => {
-                        let resumed = campaigns::resume(tx, &account, &request).await?;
-                        if let Some((due, next)) = missed
-                            && resumed == Some(Changed::Yes)
-                        {
-                            next_fire(tx, &request, due, next).await?;
-                        }
-                        resumed
-                    }
-                    Change::Cancel => campaigns::cancel(tx, &account, &request, now).await?,
-                };
-                if changed == Some(Changed::Yes) {
-                    audit::append(tx, &entry).await?;
+                    resumed
                 }
-                Ok(changed)
+                Change::Cancel => campaigns::cancel(tx, &account, &request, now).await?,
             })
         })
-        .await?;
-    let conflict = |detail: String| Err(AppError::new(CONFLICT).with_detail(detail));
-    match changed {
-        None => return Err(not_found(id)),
-        Some(Changed::NotIn(state)) => {
-            return conflict(format!("the campaign is {}", state.as_str()));
-        }
-        Some(Changed::Empty) => {
-            return conflict("the campaign has no numbers: upload its list first".to_owned());
-        }
-        Some(Changed::Yes | Changed::AlreadySo) => {}
-    }
-    app.poke().dispatcher();
+    })
+    .await?;
     view(app, caller, id).await
 }
 

@@ -3,6 +3,7 @@
 pub(crate) mod capacity;
 pub mod click_spec;
 pub mod condition;
+pub(crate) mod control;
 pub mod fields;
 pub mod idempotency;
 pub(crate) mod list_text;

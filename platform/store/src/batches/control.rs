@@ -1,59 +1,28 @@
 //! What a tenant may do to a batch that runs.
 
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, sea_query::Expr};
+use sea_orm::ConnectionTrait;
 use yunling_domain::batch::CANCELLED_RULE;
 use yunling_domain::{AccountId, Micros, RequestId};
 
 use super::{BatchState, feed::PARKED};
 use crate::{
     StoreError, backend,
-    entity::batch::{Column, Entity},
     requests::RequestState,
+    transition::{self, RunState, change},
 };
 
-/// Whether there was anything to change.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Changed {
-    /// It is as asked for now.
-    Yes,
-    /// It was so before.
-    AlreadySo,
-    /// It is in a state that does not allow it.
-    NotIn(BatchState),
-}
+/// The result of a change to a batch.
+pub type Changed = transition::Changed<BatchState>;
 
-/// Takes a batch from one of some states to another. Nothing where there is no such batch.
-async fn change(
-    tx: &impl ConnectionTrait,
-    account: &AccountId,
-    id: &RequestId,
-    from: &[BatchState],
-    to: BatchState,
-) -> Result<Option<Changed>, StoreError> {
-    let row = Entity::find_by_id(id.as_str())
-        .filter(Column::Account.eq(account.as_str()))
-        .one(tx)
-        .await?;
-    let Some(row) = row else { return Ok(None) };
-    let state = BatchState::parse(&row.state)?;
-    if state == BatchState::Loading {
-        return Ok(None);
+impl RunState for BatchState {
+    const TABLE: &'static str = "batch";
+
+    fn name(self) -> &'static str {
+        self.as_str()
     }
-    if state == to {
-        return Ok(Some(Changed::AlreadySo));
-    }
-    if row.finished_at.is_some() || !from.contains(&state) {
-        return Ok(Some(Changed::NotIn(state)));
-    }
-    let changed = Entity::update_many()
-        .col_expr(Column::State, Expr::value(to.as_str()))
-        .filter(Column::RequestId.eq(id.as_str()))
-        .filter(Column::State.eq(state.as_str()))
-        .exec(tx)
-        .await?;
-    match changed.rows_affected {
-        0 => Err(StoreError::Conflict(format!("batch {id} is being changed by somebody else"))),
-        _ => Ok(Some(Changed::Yes)),
+
+    fn visible(name: &str) -> Result<Option<Self>, StoreError> {
+        Ok(Some(Self::parse(name)?).filter(|state| *state != Self::Loading))
     }
 }
 

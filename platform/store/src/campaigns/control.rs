@@ -1,62 +1,28 @@
 //! What a tenant may do to a campaign.
 
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, sea_query::Expr};
+use sea_orm::ConnectionTrait;
 use yunling_domain::campaign::{CANCELLED_RULE, PAUSED_RULE};
 use yunling_domain::{AccountId, Micros, RequestId};
 
 use super::CampaignState;
 use crate::{
     StoreError, backend,
-    entity::campaign::{Column, Entity},
     requests::RequestState,
+    transition::{self, RunState, change},
 };
 
-/// Whether there was anything to change.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Changed {
-    /// It is as asked for now.
-    Yes,
-    /// It was so before.
-    AlreadySo,
-    /// It is in a state that does not allow it.
-    NotIn(CampaignState),
-    /// It has no numbers.
-    Empty,
-}
+/// The result of a change to a campaign.
+pub type Changed = transition::Changed<CampaignState>;
 
-/// Takes a campaign from one of some states to another. Nothing where there is no such one.
-async fn change(
-    tx: &impl ConnectionTrait,
-    account: &AccountId,
-    id: &RequestId,
-    from: &[CampaignState],
-    to: CampaignState,
-    needs_numbers: bool,
-) -> Result<Option<Changed>, StoreError> {
-    let row = Entity::find_by_id(id.as_str())
-        .filter(Column::Account.eq(account.as_str()))
-        .one(tx)
-        .await?;
-    let Some(row) = row else { return Ok(None) };
-    let state = CampaignState::parse(&row.state)?;
-    if state == to {
-        return Ok(Some(Changed::AlreadySo));
+impl RunState for CampaignState {
+    const TABLE: &'static str = "campaign";
+
+    fn name(self) -> &'static str {
+        self.as_str()
     }
-    if row.finished_at.is_some() || !from.contains(&state) {
-        return Ok(Some(Changed::NotIn(state)));
-    }
-    if needs_numbers && row.total == 0 {
-        return Ok(Some(Changed::Empty));
-    }
-    let changed = Entity::update_many()
-        .col_expr(Column::State, Expr::value(to.as_str()))
-        .filter(Column::RequestId.eq(id.as_str()))
-        .filter(Column::State.eq(state.as_str()))
-        .exec(tx)
-        .await?;
-    match changed.rows_affected {
-        0 => Err(StoreError::Conflict(format!("campaign {id} is being changed by somebody else"))),
-        _ => Ok(Some(Changed::Yes)),
+
+    fn visible(name: &str) -> Result<Option<Self>, StoreError> {
+        Self::parse(name).map(Some)
     }
 }
 
@@ -87,7 +53,7 @@ pub async fn start(
     now: Micros,
 ) -> Result<Option<Changed>, StoreError> {
     let from = [CampaignState::Draft];
-    let changed = change(tx, account, id, &from, CampaignState::Running, true).await?;
+    let changed = change(tx, account, id, &from, CampaignState::Running).await?;
     if changed == Some(Changed::Yes) {
         let sql = "UPDATE campaign SET started_at = ?, next_fire_at = ? WHERE request_id = ?";
         let next = next_fire_at.map(|at| at.0);
@@ -108,7 +74,7 @@ pub async fn pause(
     now: Micros,
 ) -> Result<Option<Changed>, StoreError> {
     let from = [CampaignState::Running];
-    let changed = change(tx, account, id, &from, CampaignState::Paused, false).await?;
+    let changed = change(tx, account, id, &from, CampaignState::Paused).await?;
     if changed == Some(Changed::Yes) {
         withdraw_queued(tx, id, PAUSED_RULE, now).await?;
     }
@@ -125,7 +91,7 @@ pub async fn resume(
     id: &RequestId,
 ) -> Result<Option<Changed>, StoreError> {
     // A recurring one has none where its new list was not taken in to its end.
-    change(tx, account, id, &[CampaignState::Paused], CampaignState::Running, true).await
+    change(tx, account, id, &[CampaignState::Paused], CampaignState::Running).await
 }
 
 /// Ends a campaign before its time: calls that are under way go on to their end, no other number is
@@ -140,7 +106,7 @@ pub async fn cancel(
     now: Micros,
 ) -> Result<Option<Changed>, StoreError> {
     let from = [CampaignState::Draft, CampaignState::Running, CampaignState::Paused];
-    let changed = change(tx, account, id, &from, CampaignState::Cancelled, false).await?;
+    let changed = change(tx, account, id, &from, CampaignState::Cancelled).await?;
     if changed == Some(Changed::Yes) {
         withdraw_queued(tx, id, CANCELLED_RULE, now).await?;
         // Its numbers are closed in turns, but for those that nobody would have called.

@@ -283,20 +283,7 @@ pub async fn list(
     if let Some(parent) = parent {
         find = find.filter(Column::Parent.eq(parent.as_str()));
     }
-    if let Some(cursor) = &page.after {
-        find = find.filter(compare::after(
-            Column::CreatedAt,
-            cursor.at,
-            Column::RequestId,
-            cursor.id.as_str(),
-        ));
-    }
-    let rows = find
-        .order_by_desc(Column::CreatedAt)
-        .order_by_desc(Column::RequestId)
-        .limit(page.rows() + 1)
-        .all(connection)
-        .await?;
+    let rows = page.select(find, Column::CreatedAt, Column::RequestId).all(connection).await?;
     let campaigns = rows.into_iter().map(Campaign::try_from).collect::<Result<Vec<_>, _>>()?;
     let rows = with_out(connection, campaigns).await?;
     Ok(Page::cut(rows, page, |row| Cursor {

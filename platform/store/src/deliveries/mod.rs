@@ -319,20 +319,7 @@ pub async fn list(
 ) -> Result<Page<Delivery>, StoreError> {
     let mut find =
         Entity::find().filter(Column::Account.eq(account.as_str())).filter(filter.condition());
-    if let Some(cursor) = &page.after {
-        find = find.filter(compare::after(
-            Column::CreatedAt,
-            cursor.at,
-            Column::Id,
-            cursor.id.as_str(),
-        ));
-    }
-    let rows = find
-        .order_by_desc(Column::CreatedAt)
-        .order_by_desc(Column::Id)
-        .limit(page.rows() + 1)
-        .all(connection)
-        .await?;
+    let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     let rows = rows.into_iter().map(Delivery::try_from).collect::<Result<Vec<_>, _>>()?;
     Ok(Page::cut(rows, page, |row| Cursor { at: row.caused.created_at, id: row.caused.id.clone() }))
 }

@@ -123,16 +123,7 @@ pub async fn given_up(
     page: &PageRequest,
 ) -> Result<Page<Failing>, StoreError> {
     let mut find = Entity::find().filter(Column::GivenUpAt.is_not_null());
-    if let Some(cursor) = &page.after {
-        let id = cursor.id.as_str();
-        find = find.filter(compare::after(Column::GivenUpAt, cursor.at, Column::Id, id));
-    }
-    let rows = find
-        .order_by_desc(Column::GivenUpAt)
-        .order_by_desc(Column::Id)
-        .limit(page.rows() + 1)
-        .all(connection)
-        .await?;
+    let rows = page.select(find, Column::GivenUpAt, Column::Id).all(connection).await?;
     let rows = rows.into_iter().map(Failing::from).collect();
     let key = |row: &Failing| Cursor { at: row.given_up_at.unwrap_or(row.at), id: row.id.clone() };
     Ok(Page::cut(rows, page, key))

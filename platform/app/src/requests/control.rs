@@ -1,0 +1,55 @@
+//! Applies a state change to a batch or a campaign.
+
+use std::pin::Pin;
+
+use yunling_domain::RequestId;
+use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
+use yunling_store::audit::{self, AuditEntry};
+use yunling_store::transition::{Changed, RunState};
+use yunling_store::{DatabaseTransaction, Lane, StoreError};
+
+use crate::auth::{Granted, SendNotices};
+use crate::{App, AppError};
+
+type Write<'t, S> =
+    Pin<Box<dyn Future<Output = Result<Option<Changed<S>>, StoreError>> + Send + 't>>;
+
+/// Commits `write` together with its audit entry, and wakes the dispatcher.
+pub(crate) async fn apply<S: RunState>(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    id: &RequestId,
+    action: &str,
+    write: impl for<'t> FnOnce(&'t DatabaseTransaction) -> Write<'t, S> + Send + 'static,
+) -> Result<(), AppError> {
+    let noun = S::TABLE;
+    let entry = AuditEntry {
+        at: app.clock().now(),
+        account: caller.account().clone(),
+        who: caller.who().to_owned(),
+        action: action.to_owned(),
+        object: format!("{noun}/{id}"),
+        detail: serde_json::json!({}),
+    };
+    let changed = app.store().writer().write(Lane::Live, move |tx| {
+        Box::pin(async move {
+            let changed = write(tx).await?;
+            if changed == Some(Changed::Yes) {
+                audit::append(tx, &entry).await?;
+            }
+            Ok(changed)
+        })
+    });
+    let (code, detail) = match changed.await? {
+        None => (NOT_FOUND, format!("the account has no {noun} {id}")),
+        Some(Changed::NotIn(state)) => (CONFLICT, format!("the {noun} is {}", state.name())),
+        Some(Changed::Empty) => {
+            (CONFLICT, format!("the {noun} has no numbers: upload its list first"))
+        }
+        Some(Changed::Yes | Changed::AlreadySo) => {
+            app.poke().dispatcher();
+            return Ok(());
+        }
+    };
+    Err(AppError::new(code).with_detail(detail))
+}

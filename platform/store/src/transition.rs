@@ -1,0 +1,68 @@
+//! State changes that batches and campaigns share: start, pause, resume and cancel.
+
+use sea_orm::ConnectionTrait;
+use yunling_domain::{AccountId, RequestId};
+
+use crate::{StoreError, backend};
+
+/// The state of a batch or a campaign.
+pub trait RunState: Copy + Eq + Send + Sync + 'static {
+    /// The table, which is also the noun used in errors and in the audit log.
+    const TABLE: &'static str;
+
+    /// The stored name.
+    fn name(self) -> &'static str;
+
+    /// Parses a stored name. `None` for a state that tenants do not see.
+    ///
+    /// # Errors
+    /// The name is unknown.
+    fn visible(name: &str) -> Result<Option<Self>, StoreError>;
+}
+
+/// The result of a state change.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Changed<S> {
+    /// The state was changed.
+    Yes,
+    /// It was in the requested state already.
+    AlreadySo,
+    /// Its current state does not allow the change.
+    NotIn(S),
+    /// It cannot run because it has no numbers.
+    Empty,
+}
+
+/// Changes the state from one of `from` to `to`. `None` if the account has no such row.
+pub(crate) async fn change<S: RunState>(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RequestId,
+    from: &[S],
+    to: S,
+) -> Result<Option<Changed<S>>, StoreError> {
+    let (table, backend) = (S::TABLE, tx.get_database_backend());
+    let sql = format!(
+        "SELECT state, finished_at, total FROM {table} WHERE request_id = ? AND account = ?"
+    );
+    let values = vec![id.as_str().into(), account.as_str().into()];
+    let Some(row) = tx.query_one_raw(backend::statement(backend, &sql, values)).await? else {
+        return Ok(None);
+    };
+    let Some(state) = S::visible(&row.try_get::<String>("", "state")?)? else { return Ok(None) };
+    if state == to {
+        return Ok(Some(Changed::AlreadySo));
+    }
+    if row.try_get::<Option<i64>>("", "finished_at")?.is_some() || !from.contains(&state) {
+        return Ok(Some(Changed::NotIn(state)));
+    }
+    if to.name() == "running" && row.try_get::<i32>("", "total")? == 0 {
+        return Ok(Some(Changed::Empty));
+    }
+    let sql = format!("UPDATE {table} SET state = ? WHERE request_id = ? AND state = ?");
+    let values = vec![to.name().into(), id.as_str().into(), state.name().into()];
+    match tx.execute_raw(backend::statement(backend, &sql, values)).await?.rows_affected() {
+        0 => Err(StoreError::Conflict(format!("{table} {id} is being changed by another request"))),
+        _ => Ok(Some(Changed::Yes)),
+    }
+}
