@@ -2996,6 +2996,9 @@ pub struct NewCampaign {
     /// Dates in the callee's zone on which nobody is called.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub holidays: Option<Vec<String>>,
+    /// Returned while `cdrUrl` is inherited. A definition sent with the same URL in both fields inherits.
+    #[serde(rename = "inheritedCdrUrl", skip_serializing_if = "Option::is_none")]
+    pub inherited_cdr_url: Option<String>,
     /// The language of contents that name none: `zh` or `en`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<String>,

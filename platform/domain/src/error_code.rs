@@ -99,15 +99,9 @@ pub struct ErrorCode {
     pub fault: Fault,
 }
 
-impl serde::Serialize for ErrorCode {
-    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_u32(self.number)
-    }
-}
-
 impl<'de> serde::Deserialize<'de> for ErrorCode {
     fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let code = Self::by_number(u32::deserialize(deserializer)?);
+        let code = String::deserialize(deserializer)?.parse().ok().and_then(Self::by_number);
         code.copied().ok_or_else(|| serde::de::Error::custom("unknown error code"))
     }
 }

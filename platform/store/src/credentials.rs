@@ -1,13 +1,13 @@
 //! Account tokens and API keys. Only keyed hashes come here; the secret is shown once and not kept.
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, PaginatorTrait,
-    QueryFilter, QueryOrder, QuerySelect, Select, sea_query::Expr,
+    QueryFilter, QueryOrder, Select, sea_query::Expr,
 };
 use serde_json::{Value, json};
 use yunling_domain::{AccountId, Micros};
 
 use crate::{
-    Cursor, Page, PageRequest, StoreError, compare,
+    Cursor, Page, PageRequest, StoreError,
     entity::credential::{ActiveModel, Column, Entity, Model},
     resources,
 };
@@ -238,7 +238,7 @@ pub async fn list_keys(
     account: &AccountId,
     page: &PageRequest,
 ) -> Result<Page<Credential>, StoreError> {
-    let mut find = keys_of(account);
+    let find = keys_of(account);
     let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     let keys = rows.into_iter().map(Credential::try_from).collect::<Result<Vec<_>, _>>()?;
     let place = |key: &Credential| Cursor { at: key.created_at, id: key.id.clone() };

@@ -3,14 +3,14 @@
 use std::collections::HashSet;
 
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder,
-    QuerySelect, sea_query::OnConflict,
+    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QuerySelect,
+    sea_query::OnConflict,
 };
 use yunling_domain::campaign::Rule;
 use yunling_domain::{AccountId, Micros};
 
 use crate::{
-    Cursor, Page, PageRequest, StoreError, backend, compare,
+    Cursor, Page, PageRequest, StoreError, backend,
     entity::do_not_call::{ActiveModel, Column, Entity, Model},
 };
 

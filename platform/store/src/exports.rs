@@ -4,7 +4,7 @@
 //! Long because who may hold an export, and until when, is one condition in every statement here.
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFilter,
-    QueryOrder, QuerySelect, sea_query::Expr,
+    sea_query::Expr,
 };
 use serde_json::Value;
 use yunling_domain::{AccountId, ApplicationId, Micros};
@@ -12,7 +12,6 @@ use yunling_domain::{AccountId, ApplicationId, Micros};
 use crate::{
     Cursor, Page, PageRequest, StoreError, backend,
     cdrs::CdrFilter,
-    compare,
     entity::cdr_export::{ActiveModel, Column, Entity, Model},
 };
 
@@ -246,7 +245,7 @@ pub async fn list(
     account: &AccountId,
     page: &PageRequest,
 ) -> Result<Page<Export>, StoreError> {
-    let mut find = Entity::find().filter(Column::Account.eq(account.as_str()));
+    let find = Entity::find().filter(Column::Account.eq(account.as_str()));
     let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     let rows = rows.into_iter().map(Export::try_from).collect::<Result<Vec<_>, _>>()?;
     let key = |row: &Export| Cursor { at: row.ordered.created_at, id: row.ordered.id.clone() };

@@ -4,11 +4,7 @@ use yunling_domain::conversation::ByeType;
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros, RecordingId, RequestId};
 
 use crate::{
-    StoreError, attempts,
-    calls::{self, Cdr},
-    compare,
-    conversations::{self, NewConversation},
-    deliveries::{self, NewDelivery},
+    StoreError, attempts, compare,
     entity::talk::{ActiveModel, Column, Entity, Model},
 };
 

@@ -68,6 +68,8 @@ fn travel(journey: &str) {
         .current_dir(tests)
         .output()
         .expect("node is there: `cargo xtask test console` installs it");
+    // A killed `yunling dev` would leave its carrier simulator running.
+    tokio::runtime::Runtime::new().unwrap().block_on(product.terminate());
     assert!(
         travelled.status.success(),
         "{}{}",

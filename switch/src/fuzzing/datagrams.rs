@@ -8,7 +8,7 @@ use crate::sip::stack::{Message, Start};
 
 /// The tortuous messages of RFC 4475.
 fn torture() -> Vec<Vec<u8>> {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/hostile_survival/rfc4475");
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/engine/hostile_survival/rfc4475");
     let mut files: Vec<_> = std::fs::read_dir(folder)
         .unwrap()
         .map(|entry| entry.unwrap().path())

@@ -264,9 +264,9 @@ mod tests {
         for token in [tampered.as_str(), "", PREFIX, "ylb_a.b", &minted.token[4..]] {
             assert_eq!(check(token).unwrap_err().code, UNAUTHORIZED, "{token}");
         }
-        let elsewhere = crate::check(&world.app, &minted.token, "other", APPID).unwrap_err();
+        let elsewhere = super::check(&world.app, &minted.token, "other", APPID).unwrap_err();
         assert_eq!(elsewhere.code, ACCOUNT_MISMATCH);
-        let elsewhere = crate::check(&world.app, &minted.token, ACCOUNT, "22").unwrap_err();
+        let elsewhere = super::check(&world.app, &minted.token, ACCOUNT, "22").unwrap_err();
         assert_eq!(elsewhere.code, SCOPE_MISSING);
 
         world.clock.advance_ms(59_999);

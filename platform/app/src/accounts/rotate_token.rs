@@ -11,6 +11,7 @@ use serde_json::json;
 use yunling_domain::error_code::{INTERNAL, NOT_FOUND, SCOPE_MISSING};
 use yunling_domain::{AccountId, Micros};
 use yunling_store::audit::{self, AuditEntry};
+use yunling_store::credentials::CredentialKind;
 use yunling_store::resources::{self, NewResource};
 use yunling_store::{Lane, credentials};
 
@@ -116,9 +117,9 @@ mod tests {
         };
         let first = Plain::new(TOKEN);
         assert_eq!(opens(&first).as_deref(), Some(ACCOUNT));
-        let second = crate::rotate_token(&world.app, &world.caller()).await.unwrap();
+        let second = rotate_token(&world.app, &world.caller()).await.unwrap();
         assert_eq!((opens(&first), opens(&second).as_deref()), (None, Some(ACCOUNT)));
-        let third = crate::rotate_token(&world.app, &world.caller()).await.unwrap();
+        let third = rotate_token(&world.app, &world.caller()).await.unwrap();
         assert_eq!((opens(&second), opens(&third).as_deref()), (None, Some(ACCOUNT)));
 
         assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "an initial value only");
@@ -133,7 +134,7 @@ mod tests {
             credential: "key_1".into(),
             scopes: Scopes::Only(Scope::ALL.iter().copied().collect()),
         };
-        let refusal = crate::rotate_token(&world.app, &key.grant().unwrap()).await.unwrap_err();
+        let refusal = rotate_token(&world.app, &key.grant().unwrap()).await.unwrap_err();
         assert_eq!(refusal.code, SCOPE_MISSING);
     }
 }

@@ -1,14 +1,11 @@
 //! Stopping a batch for a while or for good, and letting it go on.
 
-use super::get::{BatchView, not_found, view};
+use super::get::{BatchView, view};
 use crate::auth::{Granted, SendNotices};
 use crate::requests::control;
 use crate::{App, AppError};
 use yunling_domain::RequestId;
-use yunling_domain::error_code::CONFLICT;
-use yunling_store::Lane;
-use yunling_store::audit::{self, AuditEntry};
-use yunling_store::batches::{self, Changed};
+use yunling_store::batches::{self};
 
 /// What is to become of a batch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

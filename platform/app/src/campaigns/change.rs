@@ -7,10 +7,8 @@ use crate::auth::{Granted, SendNotices};
 use crate::requests::control;
 use crate::{App, AppError};
 use yunling_domain::cron::Cron;
-use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, INTERNAL, QUEUE_FULL};
+use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL, QUEUE_FULL};
 use yunling_domain::{Micros, RequestId};
-use yunling_store::Lane;
-use yunling_store::audit::{self, AuditEntry};
 use yunling_store::campaigns::platform_side::next_fire;
 use yunling_store::campaigns::{self, Campaign, CampaignState, Changed};
 

@@ -9,7 +9,7 @@ use yunling_domain::campaign::{
     CALLED_RULE, CANCELLED_RULE, Caps, Decision, Facts, Line, NumberResult, PAUSED_RULE, PastCall,
     Rules, decide,
 };
-use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number, RequestId};
+use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number};
 use yunling_store::attempts::{self, AttemptLane, NewAttempt};
 use yunling_store::campaigns::platform_side::{
     Counts, NewCall, add_counts, close, count_shown, defer, due, due_by, has_due, has_ended, hold,

@@ -1,3 +1,5 @@
+//! The scopes that a credential can carry.
+
 use std::fmt;
 use std::str::FromStr;
 

@@ -129,7 +129,7 @@ pub async fn of_click(
     page: Option<Page>,
 ) -> Result<Following, AppError> {
     find::find(app, caller.account(), application, &conversation, page.as_ref()).await?;
-    crate::follow(app, caller, conversation, page).await?.ok_or_else(|| AppError::new(NOT_FOUND))
+    follow(app, caller, conversation, page).await?.ok_or_else(|| AppError::new(NOT_FOUND))
 }
 
 impl Following {

@@ -7,7 +7,7 @@ use crate::compliance::number_privacy::national;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::{CallStatus, StatusCallback, StatusFacts};
 use yunling_domain::numbers::masked;
-use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, Number};
+use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros};
 use yunling_store::deliveries::UrlSource;
 use yunling_store::deliveries::{self, NewDelivery};
 use yunling_store::requests::Request;

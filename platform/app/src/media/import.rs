@@ -2,7 +2,6 @@
 //! The one way for all of them, uploads and documents.
 
 use crate::{App, AppError, background};
-use aws_lc_rs::digest::{Context, SHA256};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};

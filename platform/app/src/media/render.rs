@@ -150,7 +150,7 @@ mod tests {
         let digits = (Content::Digits("12".to_owned()), Lang::Zh);
 
         let both = spec(vec![voice("prompt1.wav"), digits.clone()], 2);
-        let rendered = crate::render(&world.app, application, &both).await.unwrap();
+        let rendered = render(&world.app, application, &both).await.unwrap();
         let pieces = told(&rendered.contents);
         assert_eq!(pieces[..3], ["prompt1.wav", "150 ms", "mark 1"]);
         assert!(
@@ -168,13 +168,13 @@ mod tests {
             finish_voice: Some("prompt3.wav".to_owned()),
             ..spec(vec![voice("prompt1.wav")], 3)
         };
-        let rendered = crate::render(&world.app, application, &keyed).await.unwrap();
+        let rendered = render(&world.app, application, &keyed).await.unwrap();
         assert_eq!(told(&rendered.contents), ["mark 1", "prompt1.wav"]);
         assert_eq!(told(&rendered.finish_voice), ["prompt3.wav"]);
         let Piece::Audio(encoded) = &rendered.contents[1] else { panic!("a recording") };
         assert_eq!((encoded.alaw.len(), encoded.ulaw.len()), (8_000, 8_000));
 
-        let english = crate::render(
+        let english = render(
             &world.app,
             application,
             &spec(vec![(Content::Digits("1".into()), Lang::En)], 1),
@@ -190,9 +190,8 @@ mod tests {
         let directory = world.app.directory();
         let application =
             directory.application(&AccountId::new(ACCOUNT), &ApplicationId::new(APPID)).unwrap();
-        let refusal = crate::render(&world.app, application, &spec(vec![voice("gone.wav")], 1))
-            .await
-            .unwrap_err();
+        let refusal =
+            render(&world.app, application, &spec(vec![voice("gone.wav")], 1)).await.unwrap_err();
         assert_eq!(refusal.code, UNKNOWN_MEDIA);
     }
 }

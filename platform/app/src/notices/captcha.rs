@@ -68,7 +68,8 @@ pub async fn submit_captcha(
 ) -> Result<Accepted, AppError> {
     let times = app.settings().calls.captcha_times;
     let check = |_: &_| check(request, times);
-    notices::submit::submit(app, Single::Captcha, caller, &request.appid, check, envelope).await
+    notices::submit::submit_single(app, Single::Captcha, caller, &request.appid, check, envelope)
+        .await
 }
 
 /// First what is missing, then what is wrong, in the document's order.

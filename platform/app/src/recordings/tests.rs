@@ -13,13 +13,12 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use tokio::io::AsyncReadExt as _;
-use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::Summary;
 use yunling_domain::conversation::{ByeType, EndedBy, Ending, Party};
 use yunling_domain::error_code::{
     LINK_EXPIRED, LINK_INVALID, RANGE_NOT_SATISFIABLE, RECORDING_DELETED, RECORDING_NOT_READY,
 };
-use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Fault};
+use yunling_domain::{AccountId, ApplicationId, ConversationId, Fault};
 use yunling_store::PageRequest;
 use yunling_store::deliveries::{self, DeliveryFilter};
 use yunling_store::recordings::{self as rows, Recording, RecordingPlace, RecordingState};

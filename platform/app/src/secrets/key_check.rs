@@ -78,7 +78,7 @@ mod tests {
         ];
         for (case, text, expected) in cases {
             let keyring = Keyring::parse("secret.key", &text).unwrap();
-            let verdict = crate::check_key(world.app.store(), &keyring).await.unwrap();
+            let verdict = check_key(world.app.store(), &keyring).await.unwrap();
             let expected =
                 expected.map_or(Verdict::Own, |id| Verdict::Foreign { expected: id.to_owned() });
             assert_eq!(verdict, expected, "{case}");

@@ -78,8 +78,7 @@ mod tests {
     async fn a_trunk_is_drained_once_audited_and_resumed() {
         let world = World::open().await;
         let operator = Operator::proven("test operator");
-        let drain =
-            async |change| crate::drain(&world.app, &operator, "carrier-a", change).await.unwrap();
+        let drain = async |change| drain(&world.app, &operator, "carrier-a", change).await.unwrap();
         let first = drain(Change::Drain).await.draining.unwrap();
         assert_eq!(first.who, "test operator");
         world.clock.advance_ms(1_000);
@@ -102,7 +101,7 @@ mod tests {
             .collect();
         assert_eq!(actions, ["trunk.resume", "trunk.drain"]);
         let refusal =
-            crate::drain(&world.app, &operator, "carrier-x", Change::Drain).await.unwrap_err();
+            super::drain(&world.app, &operator, "carrier-x", Change::Drain).await.unwrap_err();
         assert_eq!(refusal.code.name, "not_found");
     }
 
@@ -113,7 +112,7 @@ mod tests {
         let spare = format!("{TENANT}\n")
             .replace("accounts:", "  - { name: spare, uri: \"sip:127.0.0.1:5079\" }\naccounts:");
         world.apply(&format!("set: tenant\n{spare}")).await.unwrap();
-        crate::drain(&world.app, &operator, "spare", Change::Drain).await.unwrap();
+        drain(&world.app, &operator, "spare", Change::Drain).await.unwrap();
         world.prune(&format!("set: tenant\n{TENANT}")).await.unwrap();
         assert!(world.app.directory().trunk("spare").is_none());
         let left = trunk_states::draining(world.app.store().reader()).await.unwrap();

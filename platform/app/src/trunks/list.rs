@@ -34,7 +34,7 @@ pub fn list(app: &App, _operator: &Operator) -> Vec<TrunkView> {
 /// # Errors
 /// `NOT_FOUND` where no such trunk is configured.
 pub fn get(app: &App, operator: &Operator, name: &str) -> Result<TrunkView, AppError> {
-    let mut all = crate::list(app, operator).into_iter();
+    let mut all = list(app, operator).into_iter();
     all.find(|view| &*view.trunk.name == name)
         .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("there is no trunk of this name"))
 }

@@ -14,7 +14,7 @@ use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::Summary;
 use yunling_domain::conversation::{ByeType, CallStatus, EndedBy, Ending, Party};
 use yunling_domain::event::{ConversationEvent, EventBody};
-use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Fault};
+use yunling_domain::{AccountId, CallId, ConversationId, Fault};
 use yunling_store::clicks::{self, Click};
 
 use super::talks::FakeConversations;

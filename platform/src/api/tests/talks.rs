@@ -1,6 +1,5 @@
 //! Whoever carries conversations, as the interfaces see it.
 
-use std::pin::Pin;
 use std::sync::Arc;
 
 use parking_lot::Mutex;

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use yunling_app::config::directory::{Account, Application, Trunk};
 use yunling_app::{App, Directory};
 use yunling_domain::numbers::Prefix;
-use yunling_domain::policy::{self, CalleeFacts, Decision, LegWriter, Rule};
+use yunling_domain::policy::{self, CalleeFacts, Decision, Facts, Rule};
 use yunling_domain::{AccountId, ApplicationId, ErrorCode, Micros, Number, error_code};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
 
@@ -99,7 +99,7 @@ impl Gate {
             return refuse(error_code::BAD_PARAMETER, "number_readable");
         };
         let closed = self.app.trunks().closed();
-        let facts = LegWriter {
+        let facts = Facts {
             to: &to,
             from: from.as_ref(),
             caller_ids: &application.caller_ids,

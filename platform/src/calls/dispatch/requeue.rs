@@ -3,11 +3,10 @@
 use std::time::Duration;
 
 use yunling_domain::{EndKind, Termination};
-use yunling_store::attempts::{self, Attempt, AttemptLane};
+use yunling_store::attempts::{self, Attempt};
 use yunling_store::{Lane, StoreError};
 
 use crate::calls::context::CallContext;
-use crate::calls::runtime;
 use crate::calls::runtime::{Reaped, interrupted};
 
 /// How long a row that could not be dialled for the database's sake is left alone.

@@ -15,7 +15,7 @@ use crate::calls::sip_trace;
 use crate::calls::trunks::TrunkMonitor;
 
 /// How many events may wait for one conversation before the ones that only tell (keys, rings,
-/// marks) are dropped and counted. LegWriter that the machine waits for are never dropped.
+/// marks) are dropped and counted. Facts that the machine waits for are never dropped.
 const WAITING_LIMIT: usize = 256;
 
 /// The engine's [`EventSink`]: hands each event to the task that owns the leg.

@@ -11,7 +11,7 @@ use tokio::task::JoinSet;
 use yunling_app::compliance::callee_caps::CapCheck;
 use yunling_domain::conversation::LegOutcome;
 use yunling_domain::{AccountId, Micros, NodeNumber};
-use yunling_store::attempts::{self, Attempt, Invite, NewAttempt};
+use yunling_store::attempts::{self, Invite, NewAttempt};
 use yunling_store::{DatabaseTransaction, Lane, Store, StoreError};
 use yunling_switch_contract::{Command, DialogState, LegId};
 

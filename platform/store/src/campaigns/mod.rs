@@ -17,8 +17,7 @@ mod runs;
 mod settle;
 
 use sea_orm::{
-    ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
-    QuerySelect,
+    ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QuerySelect,
 };
 use yunling_domain::campaign::{CallResult, NumberResult, Rules};
 use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
@@ -35,7 +34,7 @@ pub use report::{Hour, NumberRow, Outcomes, hours, numbers, outcomes, rejected, 
 pub use settle::{Ended, note_result};
 
 use crate::{
-    Cursor, Page, PageRequest, StoreError, backend, compare,
+    Cursor, Page, PageRequest, StoreError, backend,
     entity::campaign::{Column, Entity, Model},
 };
 

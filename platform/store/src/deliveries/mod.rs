@@ -317,7 +317,7 @@ pub async fn list(
     filter: &DeliveryFilter,
     page: &PageRequest,
 ) -> Result<Page<Delivery>, StoreError> {
-    let mut find =
+    let find =
         Entity::find().filter(Column::Account.eq(account.as_str())).filter(filter.condition());
     let rows = page.select(find, Column::CreatedAt, Column::Id).all(connection).await?;
     let rows = rows.into_iter().map(Delivery::try_from).collect::<Result<Vec<_>, _>>()?;

@@ -1,12 +1,12 @@
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFilter,
-    QueryOrder, QuerySelect, sea_query::OnConflict,
+    QuerySelect, sea_query::OnConflict,
 };
 use yunling_domain::Micros;
 
 use super::Work;
 use crate::{
-    Cursor, Page, PageRequest, StoreError, compare,
+    Cursor, Page, PageRequest, StoreError,
     entity::job_failure::{ActiveModel, Column, Entity, Model},
 };
 
@@ -122,7 +122,7 @@ pub async fn given_up(
     connection: &impl ConnectionTrait,
     page: &PageRequest,
 ) -> Result<Page<Failing>, StoreError> {
-    let mut find = Entity::find().filter(Column::GivenUpAt.is_not_null());
+    let find = Entity::find().filter(Column::GivenUpAt.is_not_null());
     let rows = page.select(find, Column::GivenUpAt, Column::Id).all(connection).await?;
     let rows = rows.into_iter().map(Failing::from).collect();
     let key = |row: &Failing| Cursor { at: row.given_up_at.unwrap_or(row.at), id: row.id.clone() };

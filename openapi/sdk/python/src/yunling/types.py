@@ -2106,6 +2106,8 @@ class NewCampaign(TypedDict):
     """The voice file that is played after the confirming key."""
     holidays: NotRequired[list[str]]
     """Dates in the callee's zone on which nobody is called."""
+    inheritedCdrUrl: NotRequired[str]
+    """Returned while `cdrUrl` is inherited. A definition sent with the same URL in both fields inherits."""
     lang: NotRequired[str]
     """The language of contents that name none: `zh` or `en`."""
     name: str

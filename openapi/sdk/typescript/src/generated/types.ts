@@ -2205,6 +2205,8 @@ export interface NewCampaign {
   finishvoice?: string;
   /** Dates in the callee's zone on which nobody is called. */
   holidays?: string[];
+  /** Returned while `cdrUrl` is inherited. A definition sent with the same URL in both fields inherits. */
+  inheritedCdrUrl?: string;
   /** The language of contents that name none: `zh` or `en`. */
   lang?: string;
   /** For people. */

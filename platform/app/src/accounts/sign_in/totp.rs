@@ -40,8 +40,9 @@ pub(super) fn uri(secret: &[u8], email: &str) -> String {
 
 /// What the app of somebody who typed this secret shows now.
 #[cfg(test)]
+#[expect(clippy::unwrap_used, reason = "tests")]
 pub(super) fn code_now(secret: &str, now: Micros) -> String {
-    code(&Secret::try_from_base32(secret).unwrap_or_default(), now.second().div_euclid(STEP_S))
+    code(&Secret::try_from_base32(secret).unwrap(), now.second().div_euclid(STEP_S))
 }
 
 #[cfg(test)]

@@ -130,7 +130,9 @@ async fn the_same_key_gets_the_same_answer_and_one_batch() {
         sending.join_all().await.into_iter().map(Result::unwrap).collect();
     assert!(answers.iter().all(|one| one.request_id == answers[0].request_id), "{answers:?}");
     assert_eq!(answers.iter().filter(|one| !one.replayed).count(), 1);
-    let waiting = batches::waiting_of(world.app.store().reader(), &AccountId::new(ACCOUNT)).await;
+    let waiting =
+        yunling_store::batches::waiting_of(world.app.store().reader(), &AccountId::new(ACCOUNT))
+            .await;
     assert_eq!(waiting.unwrap(), 2, "what lost the race left nothing");
     let other = send(&world, &batch("13800100002"), Some("k")).await.unwrap_err();
     assert_eq!(other.code.name, "idempotency_conflict");
@@ -169,12 +171,19 @@ async fn a_batch_whose_sender_has_gone_calls_nobody() {
     assert!(!again.replayed, "the first was nothing");
     // What was written of the first is dropped by the task that wrote it.
     let page = yunling_store::PageRequest { after: None, limit: 10 };
-    while batches::waiting_of(world.app.store().reader(), &account).await.unwrap() != 1 {
+    while yunling_store::batches::waiting_of(world.app.store().reader(), &account).await.unwrap()
+        != 1
+    {
         tokio::task::yield_now().await;
     }
-    let all = batches::list(world.app.store().reader(), &account, yunling_domain::Micros(0), &page)
-        .await
-        .unwrap();
+    let all = yunling_store::batches::list(
+        world.app.store().reader(),
+        &account,
+        yunling_domain::Micros(0),
+        &page,
+    )
+    .await
+    .unwrap();
     assert_eq!(all.rows.len(), 1);
 }
 
@@ -188,7 +197,7 @@ async fn leave_half(world: &World, id: &RequestId) {
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
                 requests::insert(tx, &request).await?;
-                batches::begin(tx, &half).await?;
+                yunling_store::batches::begin(tx, &half).await?;
                 let numbers: Vec<BatchNumber> = (0..500)
                     .map(|n| BatchNumber {
                         n,
@@ -196,7 +205,7 @@ async fn leave_half(world: &World, id: &RequestId) {
                         to_shown: "x".into(),
                     })
                     .collect();
-                batches::add(tx, &half.request_id, &numbers).await
+                yunling_store::batches::add(tx, &half.request_id, &numbers).await
             })
         })
         .await
@@ -211,7 +220,9 @@ async fn half_a_batch_is_dropped_when_its_node_does_not_come_back() {
     assert_eq!(discard_lost(&world.app).await.unwrap(), 0, "it may still be taken in");
     world.clock.advance_ms(11 * 60_000);
     assert_eq!(discard_lost(&world.app).await.unwrap(), 1);
-    let waiting = batches::waiting_of(world.app.store().reader(), &AccountId::new(ACCOUNT)).await;
+    let waiting =
+        yunling_store::batches::waiting_of(world.app.store().reader(), &AccountId::new(ACCOUNT))
+            .await;
     assert_eq!(waiting.unwrap(), 0);
 }
 
@@ -228,7 +239,7 @@ async fn half_a_batch_is_dropped_by_the_next_start() {
     assert_eq!(discard_unready(&world.app).await.unwrap(), 0);
     let reader = world.app.store().reader();
     assert!(requests::get(reader, &account, &id).await.unwrap().is_none());
-    assert_eq!(batches::waiting_of(reader, &account).await.unwrap(), 1);
+    assert_eq!(yunling_store::batches::waiting_of(reader, &account).await.unwrap(), 1);
     assert!(
         batches::get(&world.app, &world.caller::<ReadCalls>(), &whole.request_id).await.is_ok()
     );

@@ -31,7 +31,6 @@ mod user;
 
 pub use account::{AccountDoc, AccountStatus, Limits};
 pub use agent::{AgentDoc, AgentPhone};
-pub(crate) use application::stored_name;
 pub use application::{ApplicationDoc, DestinationClass, MediaDoc, MediaFile};
 pub use bundle::BundleError;
 pub use caller_id::{CallerIdDoc, LineNumber};

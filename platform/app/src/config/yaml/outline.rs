@@ -67,9 +67,14 @@ impl Outline {
                 located(file, at, "invalid tag: put text that starts with ! in quotes".to_owned())
             })?;
             let event = event.map_err(|error| {
-                let context = error.context().zip(error.context_mark());
-                let context = context.map(|(what, at)| format!(", {what} at line {}", at.line + 1));
-                let problem = format!("{}{}", error.problem(), context.unwrap_or_default());
+                let place = |at: Option<Mark>| {
+                    at.map(|at| format!(" at line {} column {}", at.line + 1, at.column + 1))
+                };
+                let at = place(error.problem_mark()).unwrap_or_default();
+                let start =
+                    place(error.context_mark()).filter(|start| *start != at).unwrap_or_default();
+                let context = error.context().map(|what| format!(", {what}{start}"));
+                let problem = format!("{}{at}{}", error.problem(), context.unwrap_or_default());
                 located(file, error.problem_mark(), problem)
             })?;
             if event.data == EventData::StreamEnd {

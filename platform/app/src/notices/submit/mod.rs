@@ -67,11 +67,11 @@ pub async fn submit(
     envelope: Envelope,
 ) -> Result<Accepted, AppError> {
     let check = |application: &Application| validate::check(request, application, validate::callee);
-    submit(app, Single::Notice, caller, &request.appid, check, envelope).await
+    submit_single(app, Single::Notice, caller, &request.appid, check, envelope).await
 }
 
 /// Takes a request for one call, a notice's or a captcha's.
-pub(crate) async fn submit(
+pub(crate) async fn submit_single(
     app: &App,
     single: Single,
     caller: &Granted<SendNotices>,

@@ -2,7 +2,7 @@
 //! is stored now (`stored`) and what the file says today (`file`).
 
 use crate::config::documents::Fields;
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 /// One field that a merge sets, changes or removes.
 #[derive(Debug, Clone, PartialEq, serde::Serialize)]

@@ -5,7 +5,7 @@ use crate::config::documents::ResourceKind;
 use crate::config::quota::{full, has_room};
 use crate::{App, AppError};
 use yunling_domain::AccountId;
-use yunling_store::{credentials, resources};
+use yunling_store::credentials;
 
 /// The most sub-accounts, each of which can make as many resources as the account above it.
 const MOST_SUB_ACCOUNTS: u64 = 100;

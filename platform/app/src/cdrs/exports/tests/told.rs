@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::auth::Operator;
-use crate::jobs;
+use crate::system::dead_letters;
 
 #[tokio::test]
 async fn whoever_asked_is_told_that_a_file_is_ready() {
@@ -65,7 +65,7 @@ async fn whoever_asked_is_told_that_processes_die_of_an_export() {
     assert_eq!([&body["state"], &body["failure"]], ["failed", &*failed.failure.unwrap()]);
 
     // Once its fault is mended, the operator has it written.
-    jobs::try_again(&world.app, &Operator::proven("test"), "job_1").await.unwrap();
+    dead_letters::try_again(&world.app, &Operator::proven("test"), "job_1").await.unwrap();
     write_due(&world.app, &Pace::default()).await.unwrap();
     assert_eq!(now_of(&world, &export).await.state, ExportState::Ready);
     assert_eq!(pushed(&world).await.len(), 2);
