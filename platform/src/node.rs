@@ -17,7 +17,7 @@ use yunling_app::provisioning::apply;
 use yunling_app::provisioning::apply::ApplyError;
 use yunling_app::recordings::{self, Found};
 use yunling_app::secrets::Keyring;
-use yunling_app::{App, Parts, batches, campaigns, mail, requests};
+use yunling_app::{App, Parts, batches, campaigns, mail, request_log};
 use yunling_assets::Packs;
 use yunling_domain::Lang;
 use yunling_store::ids::IdMint;
@@ -156,7 +156,7 @@ impl Node {
         node.start_chores(mint);
         node.start_upkeep();
         node.start_chore(node.pokes.clone().exchange());
-        node.start_chore(requests::log::keep(node.app.clone()));
+        node.start_chore(request_log::keep(node.app.clone()));
         node.start_chore(mail::keep(node.app.clone()));
         if roles.calls {
             node.start_chore(recordings::keep(node.app.clone()));

@@ -22,6 +22,7 @@ pub mod notices;
 pub mod ports;
 pub mod provisioning;
 pub mod recordings;
+pub mod request_log;
 pub mod requests;
 pub mod secrets;
 pub mod system;

@@ -10,7 +10,7 @@ use poem::http::Method;
 use poem::http::header::{AUTHORIZATION, CONTENT_TYPE};
 use poem::{Body, Endpoint, IntoResponse as _, Middleware, Request, Response, Result};
 use yunling_app::App;
-use yunling_app::requests::log::Exchange;
+use yunling_app::request_log::Exchange;
 use yunling_app::secrets::Plain;
 
 use super::soft_version::is_published;

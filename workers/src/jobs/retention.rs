@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use futures_util::future::BoxFuture;
 use serde::{Deserialize, Serialize};
-use yunling_app::requests;
+use yunling_app::request_log;
 use yunling_domain::Micros;
 use yunling_store::{
     BULK_ROWS, DatabaseTransaction, JobPool, Lane, StoreError, attempts, endpoints, idempotency,
@@ -56,7 +56,7 @@ impl Job for Retention {
             Box::pin(trace_contexts::platform_side::purge(tx, before, turn))
         })
         .await?;
-        let requests = requests::log::expire(context.app()).await?;
+        let requests = request_log::expire(context.app()).await?;
         let jobs = purge_jobs(&context, now).await?;
         // SQLite scans tables that it has an index for, until it has seen some of their rows.
         if let Err(error) = context.app().store().analyze().await {

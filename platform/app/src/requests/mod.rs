@@ -1,4 +1,4 @@
-//! What API requests share: field parsing, idempotency, capacity and the request log.
+//! What API requests share: field parsing, idempotency, capacity and state changes.
 
 pub(crate) mod capacity;
 pub mod click_spec;
@@ -7,7 +7,6 @@ pub(crate) mod control;
 pub mod fields;
 pub mod idempotency;
 pub(crate) mod list_text;
-pub mod log;
 pub(crate) mod store_call;
 
 pub(crate) use store_call::store_call;

@@ -5,7 +5,7 @@ use poem_openapi::param::Query;
 use poem_openapi::payload::Json;
 use poem_openapi::{Object, OpenApi};
 use yunling_app::auth::ReadAudit;
-use yunling_app::{App, requests};
+use yunling_app::{App, request_log};
 use yunling_store::api_requests::{ApiRequest, ApiRequestFilter};
 
 use super::Problem;
@@ -132,7 +132,7 @@ impl RequestsApi {
             at: range(since.0.as_deref(), until.0.as_deref())?,
         };
         let page = page(limit.0, cursor.0.as_deref())?;
-        let found = requests::log::list(&app, &caller.0, &filter, &page).await?;
+        let found = request_log::list(&app, &caller.0, &filter, &page).await?;
         Ok(Json(LoggedRequestPage {
             requests: found.rows.into_iter().map(LoggedRequest::from).collect(),
             next_cursor: found.next.map(|cursor| cursor.encode()),

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
-use yunling_app::{cdrs, requests};
+use yunling_app::{cdrs, request_log};
 
 use super::ctc;
 use super::world::{
@@ -58,7 +58,7 @@ async fn logged(world: &World, query: &str, count: usize) -> Vec<Value> {
 #[tokio::test]
 async fn requests_of_programs_are_logged_without_secrets() {
     let world = World::open().await;
-    tokio::spawn(requests::log::keep(world.app.clone()));
+    tokio::spawn(request_log::keep(world.app.clone()));
     let sent = world.notice(&sample()).await;
     let notice = sent.body["requestid"].as_str().unwrap().to_owned();
     let wrong = with(&json!({ "to": "x" }));
@@ -108,7 +108,7 @@ async fn requests_of_programs_are_logged_without_secrets() {
 #[tokio::test]
 async fn strangers_fill_no_log_and_what_is_no_json_is_not_in_it() {
     let world = World::open().await;
-    tokio::spawn(requests::log::keep(world.app.clone()));
+    tokio::spawn(request_log::keep(world.app.clone()));
     for _ in 0..30 {
         world.ask(Method::POST, &notices(), &basic(ACCOUNT, "guessed"), sample()).await;
     }
