@@ -56,6 +56,8 @@ export default async ({ api, open, signIn, picture }) => {
   assert.equal(await page.locator(".form").evaluate((form) => form.checkValidity()), false);
   await picture(page, "form-duplicate-row");
   await skills.nth(4).fill("billing");
+  await page.keyboard.press("Tab");
+  await page.keyboard.type("7");
   await skills.nth(3).fill("");
   await removeFirst(group("技能"));
   assert.deepEqual(await values(skills), ["sales", "", "billing", "7"]);
@@ -80,6 +82,7 @@ export default async ({ api, open, signIn, picture }) => {
   await add(group("按键"));
   await group("按键").locator("select").selectOption("bye");
   await group("按键").locator("input").fill("1");
+  await page.keyboard.press("Tab");
   await steps.first().fill("q");
   await steps.first().blur();
   await field("start").selectOption("q");
