@@ -34,9 +34,10 @@ pub(crate) fn to_telephone_rate(samples: Vec<f32>, rate_hz: u32) -> Vec<f32> {
 pub(crate) struct Resampler {
     rate_hz: u32,
     /// `None` for audio that is at 8 kHz already.
-    filter: Option<Async<f32>>,
+    /// In `f64`, so that the result does not depend on the processor's SIMD instructions.
+    filter: Option<Async<f64>>,
     /// Input that does not fill a chunk yet.
-    held: Vec<f32>,
+    held: Vec<f64>,
     inputs: u64,
     outputs: u64,
     /// Outputs of the leading silence that are still to be dropped.
@@ -53,9 +54,16 @@ impl Resampler {
         }
         let (from, to) = (rate_hz as usize, TELEPHONE_RATE_HZ as usize);
         let taps = (from * FILTER_MS).div_ceil(1000).next_multiple_of(8);
+        // A whole ratio needs one filter phase, which keeps the prompt packs quick to load.
+        let (phases, interpolation) = if from.is_multiple_of(to) {
+            (1, SincInterpolationType::Nearest)
+        } else {
+            (128, SincInterpolationType::Linear)
+        };
         let parameters = SincInterpolationParameters {
             f_cutoff: Some(2.0 * CUTOFF_HZ / to as f32),
-            interpolation: SincInterpolationType::Linear,
+            interpolation,
+            oversampling_factor: phases,
             ..SincInterpolationParameters::new(taps, WindowFunction::Blackman)
         };
         let filter =
@@ -64,7 +72,7 @@ impl Resampler {
         // Silence pads the filter's delay to a whole number of output samples.
         let periods =
             (taps..taps + to).find(|outputs| (outputs * from).is_multiple_of(to)).unwrap_or(to);
-        this.held = vec![0.0; (periods * from / to).saturating_sub(taps / 2)];
+        this.held = vec![0.0; (periods * from / to).saturating_sub(taps / 2 - 1 / phases)];
         this.skip = periods - 1;
         this
     }
@@ -75,7 +83,7 @@ impl Resampler {
             return resampled.extend_from_slice(samples);
         };
         self.inputs += samples.len() as u64;
-        self.held.extend_from_slice(samples);
+        self.held.extend(samples.iter().copied().map(f64::from));
         for chunk in self.held.chunks_exact(CHUNK) {
             let room = filter.output_frames_max();
             let mut block = vec![0.0; room];
@@ -84,7 +92,7 @@ impl Resampler {
             let (_, written) =
                 filter.process_into_buffer(&input, &mut output, None).expect("a full chunk");
             let skipped = self.skip.min(written);
-            resampled.extend_from_slice(&block[skipped..written]);
+            resampled.extend(block[skipped..written].iter().map(|sample| *sample as f32));
             self.skip -= skipped;
             self.outputs += (written - skipped) as u64;
         }
