@@ -35,7 +35,10 @@ async fn upload(world: &World, name: &str, file: &[u8]) -> Value {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_callee_hears_the_file_that_was_just_uploaded() {
     let server = Server::start().await;
-    let (world, other) = two_nodes(&server).await;
+    let (mut world, other) = two_nodes(&server).await;
+    world.node.terminate().await;
+    world.node.roles = "api,workers";
+    world.node.restart().await;
     for round in 0..4 {
         // Even rounds add a file, odd ones replace it.
         let file = std::fs::read(media::path(media::ALL[round % 2])).unwrap();

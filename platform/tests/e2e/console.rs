@@ -58,8 +58,13 @@ fn travel(journey: &str) {
     let folder = tempfile::tempdir().unwrap();
     let data = folder.path().join("data");
     let arguments = ["dev", "--http", "127.0.0.1:0", "--data", data.to_str().unwrap()];
+    // Two that start at once would both find port 5060 free.
+    let starting =
+        std::fs::File::create(Path::new(env!("CARGO_TARGET_TMPDIR")).join("dev.lock")).unwrap();
+    starting.lock().unwrap();
     let mut product = Process::start("yunling dev", &arguments, &folder.path().join("output"));
     let url = address(&mut product);
+    drop(starting);
     let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("../console/tests");
     let pictures = Path::new(env!("CARGO_TARGET_TMPDIR")).join("console");
     let travelled = Command::new("node")

@@ -7,7 +7,8 @@ use std::net::{Ipv4Addr, UdpSocket};
 use std::ops::RangeInclusive;
 use std::sync::{Mutex, PoisonError};
 
-const FIRST: u16 = 10_000;
+/// Keeps the named ports away from 20000, where the RTP ports of `yunling dev` start.
+const FIRST: u16 = 10_500;
 const BLOCK: u16 = 1_000;
 const BLOCKS: u16 = 22;
 /// The named ports at a block's beginning.
@@ -20,11 +21,14 @@ pub struct Ports {
 }
 
 impl Ports {
-    /// Takes a free block.
+    /// Takes a free block, waiting up to two minutes for one.
     pub fn claim() -> Self {
         // Another process begins elsewhere, so that blocks rest between uses.
         let begin = u16::try_from(std::process::id() % u32::from(BLOCKS)).unwrap_or(0);
-        for n in 0..BLOCKS {
+        for n in 0..BLOCKS * 1_200 {
+            if n > 0 && n.is_multiple_of(BLOCKS) {
+                std::thread::sleep(std::time::Duration::from_millis(100));
+            }
             let first = FIRST + (begin + n) % BLOCKS * BLOCK;
             if let Ok(guard) = UdpSocket::bind((Ipv4Addr::LOCALHOST, first + BLOCK - 1)) {
                 return Self { first, _guard: guard };

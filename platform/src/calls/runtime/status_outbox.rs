@@ -16,7 +16,7 @@ const QUEUE: usize = 4 * 256;
 /// How long to leave the database alone after it did not take one.
 const RETRY: Duration = Duration::from_millis(200);
 
-/// A conversation's status_outbox.
+/// A conversation's status callbacks.
 pub(super) struct StatusOutbox {
     queue: Option<mpsc::Sender<LegStatus>>,
     writing: Option<JoinHandle<()>>,

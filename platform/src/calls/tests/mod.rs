@@ -1,4 +1,4 @@
-//! The context with a scripted engine: a real store, a real app, and an engine that does as a test
+//! The `calls` role with a scripted engine: a real store, a real app, and an engine that does as a test
 //! says. What needs SIP is tested from outside.
 
 mod exchange;

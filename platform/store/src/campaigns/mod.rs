@@ -16,9 +16,7 @@ mod report;
 mod runs;
 mod settle;
 
-use sea_orm::{
-    ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QuerySelect,
-};
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter};
 use yunling_domain::campaign::{CallResult, NumberResult, Rules};
 use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
 

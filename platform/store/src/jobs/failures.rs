@@ -1,6 +1,6 @@
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, PaginatorTrait, QueryFilter,
-    QuerySelect, sea_query::OnConflict,
+    sea_query::OnConflict,
 };
 use yunling_domain::Micros;
 

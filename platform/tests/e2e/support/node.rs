@@ -22,7 +22,7 @@ pub(crate) struct Node {
     /// Before the folder, in which its output is.
     process: Process,
     /// `--roles`
-    roles: &'static str,
+    pub(crate) roles: &'static str,
     folder: TempDir,
     ports: Ports,
     client: reqwest::Client,
