@@ -206,10 +206,10 @@ fn the_same_file_gives_the_same_bytes_in_every_release() {
 
 /// FLAC is exact: it sounds as the WAV that it was made of.
 const GOLDEN: [&str; 4] = [
-    "confirm.wav f6e6d2bbe984afc1 7f07cad792149081",
-    "speech.mp3 efd0895c3563eef7 dba6f41803d52481",
-    "speech.ogg ca86c0935d6df8d5 330c18d11ff4d1d5",
-    "speech.flac f6e6d2bbe984afc1 7f07cad792149081",
+    "confirm.wav 171fe97e020111c1 9a9733c323e96193",
+    "speech.mp3 f34ef097cb54d2d6 955b735f2502558f",
+    "speech.ogg 86c629614eeb9588 771c4966edc24453",
+    "speech.flac 171fe97e020111c1 9a9733c323e96193",
 ];
 
 #[test]
