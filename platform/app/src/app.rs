@@ -221,6 +221,17 @@ impl App {
         Ok(())
     }
 
+    /// [`Self::refresh`] for hot paths. Saves the query on SQLite, which serves a single node.
+    ///
+    /// # Errors
+    /// Those of [`Self::refresh`].
+    pub async fn refresh_in_cluster(&self) -> Result<(), StoreError> {
+        match self.store().job_pool() {
+            yunling_store::JobPool::Sqlite(_) => Ok(()),
+            yunling_store::JobPool::Postgres(_) => self.refresh().await,
+        }
+    }
+
     async fn rebuild(&self) -> Result<(), StoreError> {
         let fresh = directory::read(self).await?;
         tracing::info!(

@@ -15,7 +15,7 @@ pub(super) async fn refresh(request: Request) -> Result<Request> {
     if let Some(app) = request.data::<App>()
         && app.store().sqlite_file().is_none()
         && (is_published(request.uri()) || request.uri().path().starts_with("/api/v1/"))
-        && !matches!(tokio::time::timeout(TIMEOUT, app.refresh()).await, Ok(Ok(())))
+        && !matches!(tokio::time::timeout(TIMEOUT, app.refresh_in_cluster()).await, Ok(Ok(())))
     {
         tracing::debug!("failed to check the configuration version");
     }

@@ -168,7 +168,7 @@ impl Deliverer {
         let due = platform_side::due(self.app.store().reader(), &wanted).await?;
         if !due.deliveries.is_empty() {
             // Another node may have changed the URL or the signing secret just now.
-            self.app.refresh().await?;
+            self.app.refresh_in_cluster().await?;
         }
         let may_be_more = !wanted.exclude.is_empty()
             || !wanted.exclude_accounts.is_empty()

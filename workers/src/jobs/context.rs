@@ -20,11 +20,19 @@ pub(crate) struct JobContext {
     pub(super) stopping: CancellationToken,
     /// Lets the concurrent jobs of one queue take turns at the database.
     pub(super) turn: Arc<Mutex<()>>,
+    /// Wakes this queue's worker.
+    pub(super) pushed: Arc<Notify>,
 }
 
 impl JobContext {
     pub(crate) fn new(app: App, poked: Arc<Notify>) -> Self {
-        Self { app, poked, stopping: CancellationToken::new(), turn: Arc::default() }
+        Self {
+            app,
+            poked,
+            stopping: CancellationToken::new(),
+            turn: Arc::default(),
+            pushed: Arc::default(),
+        }
     }
 
     pub(crate) fn app(&self) -> &App {

@@ -18,7 +18,7 @@ pub(crate) struct Exports {}
 impl Job for Exports {
     const QUEUE: &'static str = "exports";
     const EVERY_S: Option<u32> = Some(2);
-    const POLL: Duration = Duration::from_millis(500);
+    const POLL: Duration = Duration::from_secs(1);
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         exports::fire_due(context.app()).await?;

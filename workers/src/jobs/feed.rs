@@ -16,7 +16,7 @@ use super::context::{JobContext, Keyed};
 use super::worker::Job;
 
 const SLOT_US: i64 = 5_000_000;
-const SWEEP_INTERVAL: Duration = Duration::from_millis(400);
+const SWEEP_INTERVAL: Duration = Duration::from_millis(500);
 /// Batch results are added up every this many turns.
 const ADD_UP_TURNS: u32 = 5;
 
@@ -98,7 +98,7 @@ impl Feed for FeedCampaigns {
 
 impl<F: Feed> Job for F {
     const QUEUE: &'static str = F::NAME;
-    const POLL: Duration = Duration::from_millis(200);
+    const POLL: Duration = Duration::from_secs(2);
     /// The jobs of all accounts start together, at the start of a slot.
     const BATCH: usize = 64;
 
@@ -158,9 +158,13 @@ async fn push<F: Feed>(
     let keyed =
         |account| Keyed { key: format!("{key}-{account}"), job: F::new(account), run_at_s: None };
     let jobs: Vec<_> = accounts.into_iter().map(keyed).collect();
-    if !jobs.is_empty()
-        && let Err(error) = context.push(jobs).await
-    {
-        tracing::warn!(queue = F::NAME, error, "failed to enqueue a job; the sweep will retry");
+    if jobs.is_empty() {
+        return;
+    }
+    match context.push(jobs).await {
+        Ok(()) => context.pushed.notify_one(),
+        Err(error) => {
+            tracing::warn!(queue = F::NAME, error, "failed to enqueue a job; the sweep will retry")
+        }
     }
 }

@@ -107,7 +107,7 @@ fn spawn(role: Role, context: &JobContext, stopping: &CancellationToken) -> Join
     let mut context = context.clone();
     context.stopping = stopping.clone();
     for kind in KINDS.iter().filter(|kind| kind.role == role) {
-        context.turn = Arc::default();
+        (context.turn, context.pushed) = Default::default();
         tasks.spawn((kind.work)(context.clone(), stopping.clone()));
         tasks.spawn((kind.keep)(context.clone(), stopping.clone()));
     }

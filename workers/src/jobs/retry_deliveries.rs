@@ -30,7 +30,7 @@ pub(crate) struct RetryDeliveries {
 
 impl Job for RetryDeliveries {
     const QUEUE: &'static str = "wake_delivery";
-    const POLL: Duration = Duration::from_millis(200);
+    const POLL: Duration = Duration::from_secs(1);
     const BATCH: usize = 64;
 
     fn subject(&self) -> String {

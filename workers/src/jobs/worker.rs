@@ -1,5 +1,6 @@
 //! One worker a kind of job: started again whenever it ends, whatever the reason.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use apalis::prelude::{BackendExt, BoxDynError, Data, WorkerBuilder, WorkerError};
@@ -49,7 +50,7 @@ pub(crate) trait Job:
 pub(crate) async fn work<J: Job>(context: JobContext, stopping: CancellationToken) {
     while !stopping.is_cancelled() {
         let builder = WorkerBuilder::new(worker_name(&context, J::QUEUE));
-        let tick = PollTick::new(J::POLL);
+        let tick = PollTick::new(J::POLL, Arc::clone(&context.pushed));
         let stop = stopping.clone();
         let stopped = async move {
             stop.cancelled().await;

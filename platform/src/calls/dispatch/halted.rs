@@ -13,6 +13,7 @@ use yunling_store::batches::BatchState;
 use yunling_store::{StoreError, batches, campaigns};
 
 const REFRESH_INTERVAL: Duration = Duration::from_millis(200);
+const IDLE_INTERVAL: Duration = Duration::from_millis(500);
 
 /// What keeps the numbers of a batch or a campaign from being dialled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -36,11 +37,12 @@ impl Halted {
         self.0.read().get(id).copied()
     }
 
-    /// Must succeed once before the first call is dialled.
-    pub(crate) async fn refresh(&self, app: &App) -> Result<(), StoreError> {
+    /// Must succeed once before the first call is dialled. Returns whether any batch or campaign is live.
+    pub(crate) async fn refresh(&self, app: &App) -> Result<bool, StoreError> {
         let (reader, now) = (app.store().reader(), app.clock().now());
         let batches = batches::platform_side::live(reader, None).await?;
         let campaigns = campaigns::platform_side::live(reader, None).await?;
+        let any_live = !batches.is_empty() || !campaigns.is_empty();
         let waiting: f64 = batches.iter().map(|live| f64::from(live.batch.unqueued)).sum();
         metrics::gauge!("yunling_batch_numbers_waiting").set(waiting);
         metrics::gauge!("yunling_campaigns_live").set(campaigns.len() as f64);
@@ -59,15 +61,16 @@ impl Halted {
             halt_rule(&campaign).map(|rule| (campaign.id, Halt::Withdrawn(rule)))
         });
         *self.0.write() = batches.chain(campaigns).collect();
-        Ok(())
+        Ok(any_live)
     }
 
     pub(crate) async fn watch(self: Arc<Self>, app: App) {
         loop {
-            tokio::time::sleep(REFRESH_INTERVAL).await;
-            if let Err(error) = self.refresh(&app).await {
+            let any_live = self.refresh(&app).await.unwrap_or_else(|error| {
                 tracing::warn!(%error, "failed to read paused batches and campaigns");
-            }
+                false
+            });
+            tokio::time::sleep(if any_live { REFRESH_INTERVAL } else { IDLE_INTERVAL }).await;
         }
     }
 }
