@@ -113,7 +113,8 @@ impl<F: Feed> Job for F {
         for turn in 0.. {
             let guard = context.turn.lock().await;
             // No other job can start in this slot, so a failed turn must not end this one.
-            outcome = self.turn(context.app(), turn).await.map(|numbers| queued += numbers);
+            let result = self.turn(context.app(), turn).await.map(|numbers| queued += numbers);
+            outcome = outcome.and(result);
             drop(guard);
             let pause = tokio::time::sleep_until(until.min(Instant::now() + F::PACE));
             if context.stopping.run_until_cancelled(pause).await.is_none()

@@ -101,7 +101,7 @@ pub async fn run(app: &App, account: Option<&AccountId>) -> Result<Fed, StoreErr
     if calling.is_empty() {
         return Ok(fed);
     }
-    let waiting = queued(app.store().reader()).await?;
+    let waiting = queued(app.store().reader(), account).await?;
     let backlogs: Vec<Backlog> = calling
         .iter()
         .map(|campaign| Backlog {

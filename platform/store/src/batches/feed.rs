@@ -5,8 +5,7 @@ use sea_orm::{
     ColumnTrait, ConnectionTrait, DbBackend, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
     sea_query::Expr,
 };
-use yunling_domain::AccountId;
-use yunling_domain::{Micros, NodeNumber};
+use yunling_domain::{AccountId, Micros, NodeNumber, RequestId};
 
 use super::{Batch, BatchNumber, BatchState};
 use crate::{
@@ -31,12 +30,6 @@ pub struct LiveBatch {
     pub queued: u32,
 }
 
-#[derive(FromQueryResult)]
-struct Queued {
-    request_id: String,
-    rows: i64,
-}
-
 /// Every batch that was answered and is not finished, oldest first.
 /// Without `account`, covers all accounts.
 ///
@@ -59,15 +52,10 @@ pub async fn live(
     if rows.is_empty() {
         return Ok(Vec::new());
     }
-    let sql = "SELECT request_id, COUNT(*) AS rows FROM attempt \
-               WHERE state = 0 AND lane = 2 GROUP BY request_id";
-    let statement = backend::statement(connection.get_database_backend(), sql, Vec::new());
-    let find = Queued::find_by_statement(statement);
-    let queued = in_time(async { Ok(find.all(connection).await?) }).await?;
+    let queued = crate::campaigns::platform_side::queued(connection, account).await?;
     rows.into_iter()
         .map(|row| {
-            let rows = queued.iter().find(|one| one.request_id == row.request_id);
-            let queued = rows.map_or(0, |one| u32::try_from(one.rows).unwrap_or(u32::MAX));
+            let queued = queued.get(&RequestId::new(row.request_id.as_str())).copied().unwrap_or(0);
             Ok(LiveBatch { batch: Batch::try_from(row)?, queued })
         })
         .collect()

@@ -123,16 +123,21 @@ struct Queued {
     rows: i64,
 }
 
-/// How many attempts of each campaign no dispatcher has taken yet.
+/// How many attempts of each batch and campaign are queued, in one account or in all.
 ///
 /// # Errors
 /// Those of a read.
 pub async fn queued(
     connection: &impl ConnectionTrait,
+    account: Option<&AccountId>,
 ) -> Result<HashMap<RequestId, u32>, StoreError> {
-    let sql = "SELECT request_id, COUNT(*) AS rows FROM attempt \
-               WHERE state = 0 AND lane = 2 GROUP BY request_id";
-    let statement = backend::statement(connection.get_database_backend(), sql, Vec::new());
+    let of_account = if account.is_some() { "AND account = ?" } else { "" };
+    let sql = format!(
+        "SELECT request_id, COUNT(*) AS rows FROM attempt \
+         WHERE state = 0 AND lane = 2 {of_account} GROUP BY request_id"
+    );
+    let values: Vec<_> = account.iter().map(|account| account.as_str().into()).collect();
+    let statement = backend::statement(connection.get_database_backend(), &sql, values);
     let find = Queued::find_by_statement(statement);
     let rows = in_time(async { Ok(find.all(connection).await?) }).await?;
     let pairs = rows
