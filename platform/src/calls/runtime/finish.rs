@@ -42,7 +42,11 @@ impl Task<'_> {
             undialled(self.context, self.row.clone(), &self.live.log, Undialled::Cancelled).await;
             return None;
         }
-        let legs = self.legs.iter().zip(outcome.legs).map(|(leg, outcome)| {
+        let legs = self.legs.iter().zip(outcome.legs).map(|(leg, mut outcome)| {
+            if leg.row.lane != AttemptLane::Talk {
+                // A notice also reports ringing that crossed its CANCEL.
+                outcome.ring_at = outcome.ring_at.or(leg.writer.ring_at);
+            }
             let trunk = leg.trunk().map(|trunk| trunk.name.clone());
             let figures =
                 (leg.figures != MediaFigures::default()).then(|| figures_json(&leg.figures));

@@ -45,7 +45,7 @@ pub(crate) struct LegWriter {
     id: Option<i64>,
     /// What is still to be asked before the call leaves.
     cap: Option<CapCheck>,
-    ring_at: Option<Micros>,
+    pub(super) ring_at: Option<Micros>,
     writing: JoinSet<Result<(), StoreError>>,
 }
 

@@ -154,6 +154,22 @@ async fn what_an_earlier_process_left_is_reaped_and_never_dialled_again() {
     assert!(rig.script.dials().is_empty());
 }
 
+#[tokio::test]
+async fn ringing_that_crosses_the_cancel_is_recorded() {
+    let script = Script::new(|command| match command {
+        engine::Command::Dial(_) => vec![engine::EventKind::Trying],
+        engine::Command::HangUp { .. } => vec![
+            engine::EventKind::Ringing { code: 180, early_media: false },
+            rig::ended(engine::TerminationKind::Cancelled),
+        ],
+        _ => Vec::new(),
+    });
+    let rig =
+        Rig::start_with(script, rig::Limits { ring_ms: 1_000, ..rig::Limits::default() }).await;
+    let record = rig.record_of(&rig.submit("13800100001").await).await;
+    assert!(record.ring_at.is_some(), "{record:?}");
+}
+
 async fn dial_and_ring(folder: Arc<tempfile::TempDir>) -> CallId {
     let script = Script::new(|command| match command {
         engine::Command::Dial(_) => {
