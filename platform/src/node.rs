@@ -47,7 +47,7 @@ const CONFIG_LOOK: Duration = Duration::from_secs(1);
 const METRICS_UPKEEP: Duration = Duration::from_secs(5);
 /// How long a callee's answer waits to be stored before it is acknowledged all the same: a busy
 /// database must not hold up a conversation, and the callee repeats its answer after 500 ms.
-const ACKNOWLEDGE: Duration = Duration::from_millis(200);
+const ACKNOWLEDGE: Duration = Duration::from_millis(400);
 /// Commands that may wait for the engine.
 const COMMAND_QUEUE: usize = 8_192;
 
