@@ -36,7 +36,7 @@ export default async ({ open, signIn, picture }) => {
   assert.equal(shown, there.slice(0, 19).replace("T", " "));
 
   await place.getByRole("button", { name: "离开" }).click();
-  await page.getByRole("heading", { name: "子账号" }).waitFor();
+  await page.getByRole("heading", { name: "子账号", level: 1 }).waitFor();
   assert.equal(await place.count(), 0);
   await page.getByRole("link", { name: "应用", exact: true }).click();
   await page.locator("a.row").first().waitFor();

@@ -7,7 +7,7 @@ export default async ({ open, signIn }) => {
   const focused = () => page.evaluate(() => document.activeElement.outerHTML.slice(0, 200));
 
   await page.goto("/calls");
-  await page.getByRole("heading", { name: "话单" }).waitFor();
+  await page.getByRole("heading", { name: "话单", level: 1 }).waitFor();
   await page.keyboard.press("Tab");
   assert.match(await focused(), /跳到内容/);
   await page.keyboard.press("Enter");
