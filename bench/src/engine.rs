@@ -217,6 +217,7 @@ pub(crate) fn config(address: SocketAddr) -> SwitchConfig {
         user_agent: "Yunling bench".into(),
         id_key: [7; 32],
         timers: Timers::default(),
+        phones: yunling_switch::PhoneConfig::default(),
         command_queue: COMMAND_QUEUE,
     }
 }

@@ -359,6 +359,7 @@ pub(crate) fn switch_config(settings: &Settings, id_key: [u8; 32]) -> anyhow::Re
         user_agent: concat!("Yunling/", env!("CARGO_PKG_VERSION")).to_owned(),
         id_key,
         timers: Timers { acknowledge: ACKNOWLEDGE, ..Timers::default() },
+        phones: yunling_switch::PhoneConfig::default(),
         command_queue: COMMAND_QUEUE,
     })
 }

@@ -1,7 +1,7 @@
 //! What an engine needs to be told, and why it may refuse to start.
 
 use std::io;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use yunling_switch_contract::Transport;
 
@@ -47,6 +47,15 @@ pub struct TlsIdentity {
     pub key: Vec<u8>,
 }
 
+/// Settings for agents' phones.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct PhoneConfig {
+    /// Challenge SIP phones with SHA-256 instead of MD5. WebPhones always get MD5.
+    pub digest_sha256: bool,
+    /// The ICE candidate's address. Defaults to the address that plain RTP announces.
+    pub webrtc_address: Option<IpAddr>,
+}
+
 /// How an engine is set up.
 #[derive(Clone)]
 pub struct SwitchConfig {
@@ -60,6 +69,8 @@ pub struct SwitchConfig {
     pub flood: FloodLimits,
     /// Where audio flows.
     pub rtp: MediaConfig,
+    /// Agents' phones.
+    pub phones: PhoneConfig,
     /// The User-Agent header.
     pub user_agent: String,
     /// The key that Call-IDs, tags and branches are derived with. Secret, and the same after a

@@ -3,7 +3,7 @@
 //!
 //! - [`Switch`] takes commands; each leg is one task (`engine/`), supervised, that feeds a
 //!   pure call machine and carries out what it decides.
-//! - `sip/` is the user agent client: `sip/call` the machine, `sip/stack` the sockets.
+//! - `sip/` is the user agent: `sip/call` the machine, `sip/stack` the sockets.
 //! - `sdp/` is offer and answer.
 //! - `media/` is the media plane on threads of its own.
 //! - `trunks/` keeps trunks registered and asks them for signs of life.
@@ -23,7 +23,9 @@ mod sip;
 mod supervision;
 mod trunks;
 
-pub use config::{FloodLimits, SipListen, StartError, SwitchConfig, Timers, TlsIdentity};
+pub use config::{
+    FloodLimits, PhoneConfig, SipListen, StartError, SwitchConfig, Timers, TlsIdentity,
+};
 pub use engine::Switch;
 pub use media::MediaConfig;
 pub use recording::{Repaired, repair};

@@ -144,6 +144,9 @@ async fn speak(engine: &mut Throwaway, to: SocketAddr) -> anyhow::Result<MediaFi
             | EventKind::Key { .. }
             | EventKind::PlayMark { .. }
             | EventKind::EarlyAudio
+            | EventKind::Held
+            | EventKind::Resumed
+            | EventKind::TransferRequested { .. }
             | EventKind::MediaLost { .. }
             | EventKind::Recorded { .. }
             | EventKind::Reaped { .. } => {}

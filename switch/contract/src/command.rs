@@ -70,6 +70,45 @@ pub enum Command {
         /// What is known of it.
         orphan: Box<Orphan>,
     },
+    /// Take an inbound call. Exactly one [`crate::EventKind::Ended`] follows, even if the caller has
+    /// already cancelled. `HangUp` before the answer replies 480, or 503 for a platform fault.
+    Accept(Box<crate::Accept>),
+    /// Send 180 on an inbound leg. No event follows.
+    Ring {
+        /// The leg.
+        leg: LegId,
+    },
+    /// Answer an inbound leg. [`crate::EventKind::Answered`] follows when media is agreed.
+    Answer {
+        /// The leg.
+        leg: LegId,
+    },
+    /// Call a phone, with the events of `Dial`. It ends as unreachable without a binding.
+    DialPhone(Box<crate::DialPhone>),
+    /// Move a WebPhone leg, ringing or answered, to a new dialog with a page. The old dialog is
+    /// ended. Listen sets, plays and recordings stay. If it fails, an answered leg stays up.
+    Reconnect {
+        /// The leg.
+        leg: LegId,
+        /// The page, which may be the current one.
+        page: String,
+        /// Whether the page answers by itself.
+        auto_answer: bool,
+    },
+    /// Send DTMF digits to a leg's peer.
+    SendDtmf {
+        /// The leg.
+        leg: LegId,
+        /// At most 32 of `0`-`9`, `*` and `#`.
+        digits: String,
+    },
+    /// Send the final NOTIFY for [`crate::EventKind::TransferRequested`].
+    TransferResult {
+        /// The leg that sent the REFER.
+        leg: LegId,
+        /// A final SIP status.
+        code: u16,
+    },
 }
 
 impl Command {
@@ -78,11 +117,18 @@ impl Command {
         match self {
             Self::Dial(dial) => &dial.leg,
             Self::Play(play) => &play.leg,
+            Self::Accept(accept) => &accept.leg,
+            Self::DialPhone(dial) => &dial.leg,
             Self::Record(recording) => &recording.leg,
             Self::StopPlay { leg, .. }
             | Self::Hear { leg, .. }
             | Self::StopRecording { leg, .. }
             | Self::Acknowledge { leg }
+            | Self::Ring { leg }
+            | Self::Answer { leg }
+            | Self::Reconnect { leg, .. }
+            | Self::SendDtmf { leg, .. }
+            | Self::TransferResult { leg, .. }
             | Self::AwaitKeys { leg, .. }
             | Self::HangUp { leg, .. }
             | Self::Reap { leg, .. } => leg,
@@ -182,4 +228,6 @@ pub enum HangUpWhy {
     OtherPartyLeft,
     /// A fault of ours, or shutdown.
     PlatformFault,
+    /// Another phone took the call. The CANCEL has `Reason: SIP;cause=200`.
+    AnsweredElsewhere,
 }

@@ -94,6 +94,17 @@ pub enum EventKind {
         /// What came of it.
         outcome: ReapOutcome,
     },
+    /// A phone put the call on hold. Trunks do not cause it.
+    Held,
+    /// A phone took the call off hold.
+    Resumed,
+    /// A phone sent REFER, which was answered with 202. A trunk's REFER is refused.
+    TransferRequested {
+        /// The Refer-To user.
+        target: String,
+        /// The leg that Replaces names. It belongs to the same phone.
+        replaces: Option<LegId>,
+    },
 }
 
 /// What both sides agreed to send.

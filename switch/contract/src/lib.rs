@@ -10,7 +10,9 @@
 mod codec;
 mod command;
 mod event;
+mod incoming;
 mod peer;
+mod phone;
 mod prompt;
 mod recording;
 mod recovery;
@@ -21,13 +23,15 @@ mod trunk;
 pub use codec::{Codec, UnknownCodec};
 pub use command::{Command, Dial, HangUpWhy, KeySource, Play, PlayId, PlayItem, PlayMode};
 pub use event::{Event, EventKind, Media, MediaFigures, PlayEnd};
+pub use incoming::{Accept, Incoming, IncomingId, Source};
 pub use peer::{
     Credentials, IdentityHeader, Peer, Refresher, ReliableProvisionals, SessionTimer, TlsTrust,
     Transport,
 };
+pub use phone::{Binding, DialPhone, PhoneId, WebSocket, WebSocketInput};
 pub use prompt::{Prompt, SAMPLE_RATE_HZ};
 pub use recording::{Recording, RecordingId};
-pub use recovery::{DialogState, Orphan, ReapOutcome};
+pub use recovery::{DialogOrigin, DialogState, Orphan, ReapOutcome};
 pub use termination::{Termination, TerminationKind};
 pub use trace::{SipTrace, TraceDirection, TrunkTrace};
 pub use trunk::{Registering, TrunkEvent, TrunkEventKind, TrunkPlan};
@@ -79,6 +83,17 @@ pub trait Engine: Send + Sync + 'static {
     /// Says which trunks to keep up. Replaces what was said before: a trunk that is as it was goes
     /// on undisturbed, one that is gone is unregistered. Calls are not touched.
     fn keep_trunks(&self, trunks: Vec<TrunkPlan>);
+
+    /// Refuses an INVITE with a status from 400 to 699.
+    fn refuse(&self, _incoming: IncomingId, _code: u16) {}
+
+    /// Restores the UDP bindings that an earlier process reported.
+    fn restore_bindings(&self, _phone: PhoneId, _bindings: Vec<Binding>) {}
+
+    /// Takes over a SIP WebSocket. Returns `None` if there is no capacity for it.
+    fn open_websocket(&self, _socket: WebSocket) -> Option<Box<dyn WebSocketInput>> {
+        None
+    }
 }
 
 /// Where an engine delivers its events. Implementations must not block: they are called from the
@@ -101,6 +116,25 @@ pub trait EventSink: Send + Sync + 'static {
 
     /// Takes a SIP message between us and a trunk that is no call's. May be dropped, too.
     fn trunk_trace(&self, _message: TrunkTrace) {}
+
+    /// Takes an INVITE. If it returns false, the engine replies 503.
+    fn incoming(&self, _call: Incoming) -> bool {
+        false
+    }
+
+    /// Whether an account has this sid. It tells a phone from a carrier at a trunk's address.
+    fn is_account(&self, _account: &str) -> bool {
+        false
+    }
+
+    /// The passwords that a phone may use now; empty for an unknown phone.
+    fn phone_passwords(&self, _phone: &PhoneId) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// Takes all bindings of a phone when one is added, refreshed or removed. It is called before
+    /// the reply to the REGISTER is sent.
+    fn bindings(&self, _phone: &PhoneId, _bindings: Vec<Binding>) {}
 }
 
 /// The engine's queue is full: fault of the platform (too much work for this node).

@@ -1,3 +1,5 @@
+use std::net::SocketAddr;
+
 use crate::{Peer, Termination};
 
 /// What is needed to end an answered leg without having set it up (RFC 3261 §12): stored with the
@@ -20,6 +22,18 @@ pub struct DialogState {
     pub routes: Vec<String>,
     /// The last CSeq that we used.
     pub local_cseq: u32,
+    /// Set for inbound calls and for calls with a phone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub origin: Option<DialogOrigin>,
+}
+
+/// Where the peer of a dialog sent its messages from.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct DialogOrigin {
+    /// The peer's UDP address. Absent for a connection, which does not survive a restart.
+    pub udp: Option<SocketAddr>,
+    /// The CSeq and Via headers of the peer's INVITE, if it may still need a final response.
+    pub invite: Option<(u32, Vec<String>)>,
 }
 
 /// A leg that an earlier process left behind.
@@ -41,6 +55,11 @@ pub enum Orphan {
     Answered {
         /// As it was dialled.
         peer: Peer,
+        /// As stored.
+        dialog: DialogState,
+    },
+    /// A call with a SIP phone: BYE, if the phone can still be reached.
+    Phone {
         /// As stored.
         dialog: DialogState,
     },

@@ -46,6 +46,8 @@ pub enum TerminationKind {
     NoRoom,
     /// A fault of the engine's.
     EngineFault,
+    /// The caller of an inbound leg gave up before the answer.
+    RemoteCancel,
 }
 
 impl Termination {

@@ -80,7 +80,8 @@ impl Courier {
         }
     }
 
-    fn run_errand(self: &Arc<Self>, bytes: Bytes, hop: Hop) {
+    /// Sends from a new task, or drops the message if too many are under way.
+    pub(super) fn run_errand(self: &Arc<Self>, bytes: Bytes, hop: Hop) {
         let Ok(turn) = Arc::clone(&self.errands).try_acquire_owned() else {
             metrics::counter!("switch_sip_dropped_total", "why" => "errands").increment(1);
             return;

@@ -57,5 +57,6 @@ const fn outcome(kind: TerminationKind) -> &'static str {
         TerminationKind::SessionExpired => "session_expired",
         TerminationKind::NoRoom => "no_room",
         TerminationKind::EngineFault => "engine_fault",
+        TerminationKind::RemoteCancel => "remote_cancel",
     }
 }

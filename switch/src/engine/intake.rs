@@ -5,10 +5,12 @@ use std::sync::Arc;
 use tokio::sync::{Mutex, mpsc};
 use tracing::Instrument as _;
 use yunling_switch_contract::{
-    Command, Dial, EventKind, LegId, MediaFigures, PlayEnd, Recording, Termination, TerminationKind,
+    Command, EventKind, LegId, MediaFigures, Owner, PlayEnd, Recording, Termination,
+    TerminationKind,
 };
 
-use super::registry::LegCommand;
+use super::leg::Setup;
+use super::registry::{LegCommand, LegEnds};
 use super::report::{Report, deliver};
 use super::{Core, figures, leg, reaper};
 
@@ -29,7 +31,26 @@ pub(super) fn run(core: &Arc<Core>, queue: mpsc::Receiver<Command>) {
 
 fn take(core: &Arc<Core>, command: Command) {
     match command {
-        Command::Dial(dial) => dial_leg(core, dial),
+        Command::Dial(dial) => {
+            if let Some((ends, report)) = enter(core, &dial.leg, dial.owner) {
+                leg::spawn(Arc::clone(core), Setup::Dial(dial), ends, report);
+            }
+        }
+        Command::Accept(accept) => match enter(core, &accept.leg, accept.owner) {
+            Some((ends, report)) => core.inbound.accept(accept, ends, report),
+            None => core.inbound.refuse(accept.incoming, 500),
+        },
+        Command::DialPhone(dial) => {
+            if let Some((_, mut report)) = enter(core, &dial.leg, dial.owner) {
+                report
+                    .ended(Termination::new(TerminationKind::Unreachable), MediaFigures::default());
+            }
+        }
+        Command::Reconnect { leg, .. }
+        | Command::SendDtmf { leg, .. }
+        | Command::TransferResult { leg, .. } => tracing::warn!(%leg, "unsupported command"),
+        Command::Ring { leg } => hand_over(core, &leg, LegCommand::Ring),
+        Command::Answer { leg } => hand_over(core, &leg, LegCommand::Answer),
         Command::Play(play) => {
             let play = *play;
             hand_over(core, &play.leg, LegCommand::Play(play.play, play.items, play.mode));
@@ -66,20 +87,18 @@ fn record(core: &Core, recording: Recording) {
     deliver(core, &leg, owner, kind);
 }
 
-fn dial_leg(core: &Arc<Core>, dial: Box<Dial>) {
-    match core.registry.enter(&dial.leg, dial.owner) {
-        Some(ends) => {
-            let report = Report::new(Arc::clone(core), dial.leg.clone(), dial.owner);
-            let span = tracing::info_span!("leg", id = %dial.leg, owner = dial.owner.0);
-            tokio::spawn(leg::supervise(Arc::clone(core), dial, ends, report).instrument(span));
-        }
+/// Registers a new leg, or reports its end if the ID is in use.
+fn enter(core: &Arc<Core>, leg: &LegId, owner: Owner) -> Option<(LegEnds, Report)> {
+    match core.registry.enter(leg, owner) {
+        Some(ends) => Some((ends, Report::new(Arc::clone(core), leg.clone(), owner))),
         None => {
             // Fault of the platform: the leg's first Dial has not ended.
-            tracing::error!(leg = %dial.leg, "dialled while it lives");
+            tracing::error!(%leg, "dialled while it lives");
             let mut termination = Termination::new(TerminationKind::EngineFault);
             "the leg was dialled while it lives".clone_into(&mut termination.text);
             let figures = MediaFigures::default();
-            deliver(core, &dial.leg, dial.owner, EventKind::Ended { termination, figures });
+            deliver(core, leg, owner, EventKind::Ended { termination, figures });
+            None
         }
     }
 }

@@ -5,6 +5,7 @@
 
 mod courier;
 mod figures;
+mod inbound;
 mod intake;
 mod leg;
 mod reaper;
@@ -22,7 +23,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use tokio::sync::mpsc;
-use yunling_switch_contract::{Command, Engine, EventSink, Overloaded, Peer, Transport, TrunkPlan};
+use yunling_switch_contract::{
+    Command, Engine, EventSink, IncomingId, Overloaded, Peer, Transport, TrunkPlan,
+};
 
 use crate::config::{StartError, SwitchConfig};
 use crate::media::{MediaPlane, MediaStartError};
@@ -30,7 +33,7 @@ use crate::sip::ids::IdSource;
 use crate::sip::stack::{Stack, StackConfig};
 use crate::sip::timers::Timers;
 use crate::supervision::Vitals;
-use crate::trunks::{Office, ServiceRoutes, Trunks};
+use crate::trunks::{Office, ServiceRoutes, Sources, Trunks};
 use courier::Courier;
 pub(crate) use figures::foreign_challenge;
 pub(crate) use registry::{Inbox, Letter, Registry};
@@ -61,6 +64,8 @@ struct Core {
     sink: Arc<dyn EventSink>,
     registry: Arc<Registry>,
     trunks: Trunks,
+    sources: Arc<Sources>,
+    inbound: inbound::Inbound,
     tracer: Arc<Tracer>,
     /// No new calls are taken.
     draining: AtomicBool,
@@ -115,6 +120,8 @@ impl Switch {
             service_routes: ServiceRoutes::default(),
         });
         let core = Arc::new(Core {
+            sources: Sources::start(Arc::clone(&stack), config.timers, &vitals),
+            inbound: inbound::Inbound::new(Courier::new(Arc::clone(&stack), ERRANDS)),
             courier: Courier::new(Arc::clone(&stack), ERRANDS),
             stack,
             vitals,
@@ -128,6 +135,10 @@ impl Switch {
             draining: AtomicBool::new(false),
             closed: AtomicBool::new(false),
         });
+        let weak = Arc::downgrade(&core);
+        core.registry.on_request(Box::new(move |request, back| {
+            inbound::on_request(&weak.upgrade()?, request, back)
+        }));
         let (commands, queue) = mpsc::channel(config.command_queue.max(1));
         intake::run(&core, queue);
         Ok(Self { core, commands })
@@ -187,6 +198,11 @@ impl Engine for Switch {
     }
 
     fn keep_trunks(&self, trunks: Vec<TrunkPlan>) {
+        self.core.sources.set(&trunks);
         self.core.trunks.keep(trunks);
+    }
+
+    fn refuse(&self, incoming: IncomingId, code: u16) {
+        self.core.inbound.refuse(incoming, code);
     }
 }

@@ -6,7 +6,7 @@
 use std::collections::{HashMap, VecDeque};
 use std::hash::{BuildHasher, RandomState};
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
@@ -38,6 +38,8 @@ pub(super) enum LegCommand {
     StopPlay(PlayId),
     AwaitKeys(bool),
     Acknowledge,
+    Ring,
+    Answer,
 }
 
 /// Asks a leg to hang up: never lost, however full its queue is. The first reason counts.
@@ -109,6 +111,9 @@ impl Drop for Inbox {
     }
 }
 
+/// Takes a request that belongs to no call, or returns it to be refused.
+pub(super) type OnRequest = Box<dyn Fn(Message, Target) -> Option<Message> + Send + Sync>;
+
 enum Route {
     Live(mpsc::Sender<Letter>),
     Gone(Remains),
@@ -125,6 +130,7 @@ pub(crate) struct Registry {
     expiring: Mutex<VecDeque<(Instant, String)>>,
     linger: Duration,
     strays: StraySender,
+    on_request: OnceLock<OnRequest>,
 }
 
 impl Registry {
@@ -139,7 +145,13 @@ impl Registry {
             expiring: Mutex::default(),
             linger,
             strays,
+            on_request: OnceLock::new(),
         }
+    }
+
+    /// Sets the handler of new requests. Only the first call has an effect.
+    pub(super) fn on_request(&self, handler: OnRequest) {
+        self.on_request.get_or_init(|| handler);
     }
 
     /// Takes a leg in; nothing if one of that id lives.
@@ -262,7 +274,14 @@ impl Registry {
                     metrics::counter!("switch_sip_dropped_total", "why" => "nobody").increment(1);
                     return belongs;
                 }
-                Start::Request(_) => Stray::Refuse(Box::new(message), back),
+                Start::Request(_) => {
+                    let unwanted = match self.on_request.get() {
+                        Some(handler) => handler(message, back),
+                        None => Some(message),
+                    };
+                    let Some(message) = unwanted else { return belongs };
+                    Stray::Refuse(Box::new(message), back)
+                }
             },
         };
         self.strays.give(stray);

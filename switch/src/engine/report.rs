@@ -12,8 +12,8 @@ use super::{Core, figures};
 /// Delivers a leg's events; if it is dropped before [`Report::ended`], it says so itself.
 pub(super) struct Report {
     core: Arc<Core>,
-    leg: LegId,
-    owner: Owner,
+    pub leg: LegId,
+    pub owner: Owner,
     ended: bool,
 }
 

@@ -87,7 +87,7 @@ pub(crate) enum Standing {
     Stranger,
 }
 
-/// The answer to a request outside any call. No inbound calls are taken: 403.
+/// The answer to a request outside any call. An INVITE from an unknown source gets 403.
 pub(crate) fn refusal(request: &Message, standing: Standing, tag: u64) -> Option<Bytes> {
     let Start::Request(method) = request.start() else { return None };
     let in_dialog = request.tag_of_to().is_some();

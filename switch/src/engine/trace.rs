@@ -13,7 +13,7 @@ use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use parking_lot::RwLock;
+use parking_lot::{Mutex, RwLock};
 use yunling_switch_contract::{EventSink, LegId, Owner, SipTrace, TraceDirection, TrunkTrace};
 
 use crate::sip::stack::{Message, Path, Watch};
@@ -25,6 +25,9 @@ const REMOVED: &str = "…";
 /// them, and is shown.
 const SECRET: [&str; 4] =
     ["Authorization", "Proxy-Authorization", "Authentication-Info", "Proxy-Authentication-Info"];
+
+/// Messages that are kept for an inbound call until it has a leg.
+const MAX_BUFFERED: usize = 16;
 
 /// See the module's head.
 pub(crate) struct Tracer {
@@ -58,6 +61,8 @@ enum Whose {
     },
     /// A trunk's registrations, or the questions whether it lives.
     Trunk(Arc<str>),
+    /// An inbound call that has no leg yet.
+    Pending(Arc<Mutex<Vec<(TraceDirection, (Path, Instant), Arc<str>)>>>),
 }
 
 /// A call is followed until a while after this is dropped.
@@ -71,7 +76,14 @@ impl Drop for Following {
     fn drop(&mut self) {
         let expires = Instant::now() + self.tracer.linger;
         let call_id = std::mem::take(&mut self.call_id);
-        self.tracer.calls.write().expiring.push_back((expires, call_id, self.number));
+        let mut calls = self.tracer.calls.write();
+        match calls.followed.get(&call_id).filter(|call| call.number == self.number) {
+            Some(Followed { whose: Whose::Pending(_), .. }) => {
+                calls.followed.remove(&call_id);
+            }
+            Some(_) => calls.expiring.push_back((expires, call_id, self.number)),
+            None => {}
+        }
     }
 }
 
@@ -89,7 +101,22 @@ impl Tracer {
         leg: &LegId,
         attempt: u8,
     ) -> Option<Following> {
-        self.begin(call_id, || Whose::Leg { owner, leg: leg.clone(), attempt })
+        let previous = self.calls.read().followed.get(call_id).map(|call| call.whose.clone());
+        let following = self.begin(call_id, || Whose::Leg { owner, leg: leg.clone(), attempt });
+        if let Some(Whose::Pending(buffer)) = previous {
+            let buffered = std::mem::take(&mut *buffer.lock());
+            for (direction, arrival, message) in buffered {
+                self.give(call_id, direction, arrival, || message);
+            }
+        }
+        following
+    }
+
+    /// Buffers an INVITE and the next messages until [`Tracer::follow`] names their leg.
+    pub(super) fn follow_pending(self: &Arc<Self>, invite: &Message) -> Option<Following> {
+        let following = self.begin(invite.call_id(), || Whose::Pending(Arc::default()))?;
+        self.received(invite, invite.path?);
+        Some(following)
     }
 
     /// Follows what keeps a trunk up; nothing where nobody wants to see it.
@@ -128,6 +155,12 @@ impl Tracer {
         let Path { transport, local, remote } = path;
         let message = text();
         match whose {
+            Whose::Pending(buffer) => {
+                let mut buffer = buffer.lock();
+                if buffer.len() < MAX_BUFFERED {
+                    buffer.push((direction, (path, at), message));
+                }
+            }
             Whose::Leg { owner, leg, attempt } => self.sink.trace(SipTrace {
                 owner,
                 leg,

@@ -99,7 +99,8 @@ impl Flow {
     /// Looks whether the peer has just been silent for longer than it may.
     pub(super) fn look_for_silence(&mut self, longest: Duration, now: Instant) -> Option<Duration> {
         let signs = self.hearing.reception().received() + self.reports.taken();
-        let is_expected = self.is_answered() && self.agreed.receive;
+        // A peer that holds us with `sendonly` or address 0.0.0.0 need not send anything.
+        let is_expected = self.is_answered() && self.agreed.receive && self.agreed.send;
         self.silence.look(signs, is_expected, longest, now)
     }
 

@@ -80,4 +80,4 @@ mod tests;
 pub(crate) use agreed::{Agreed, Phase};
 pub use config::MediaConfig;
 pub(crate) use handle::MediaLeg;
-pub(crate) use plane::{MediaPlane, MediaStartError, NoPorts};
+pub(crate) use plane::{MediaPlane, MediaStartError};

@@ -9,7 +9,7 @@ use std::fmt::{self, Display, Write};
 use bytes::Bytes;
 
 use super::fields::NameAddr;
-use super::stack::{Message, Method};
+use super::stack::{Message, Method, reason_phrase};
 
 /// The methods that we take, for Allow (RFC 3261 §20.5).
 pub(crate) const ALLOW: &str = "INVITE, ACK, CANCEL, BYE, OPTIONS, INFO, UPDATE, PRACK";
@@ -33,9 +33,7 @@ impl Composer {
     /// Begins the response to a request: its Via, From, To, Call-ID and CSeq are repeated, and To
     /// gets `to_tag` if it has none (RFC 3261 §8.2.6.2).
     pub(crate) fn response(to: &Message, status: u16, phrase: &str, to_tag: &str) -> Self {
-        let mut composer = Self { text: String::with_capacity(512) };
-        let _infallible = write!(Line(&mut composer.text), "SIP/2.0 {status} {phrase}");
-        composer.text.push_str("\r\n");
+        let mut composer = Self::status_line(status, phrase);
         for via in to.headers("Via") {
             composer.push("Via", via);
         }
@@ -49,6 +47,25 @@ impl Composer {
             composer.push("To", format_args!("{party};tag={to_tag}"));
         }
         composer
+    }
+
+    /// Begins a response that has no headers yet.
+    pub(crate) fn status_line(status: u16, phrase: &str) -> Self {
+        let mut composer = Self { text: String::with_capacity(512) };
+        let _infallible = write!(Line(&mut composer.text), "SIP/2.0 {status} {phrase}");
+        composer.text.push_str("\r\n");
+        composer
+    }
+
+    /// Begins a response with the standard reason phrase.
+    pub(crate) fn reply(to: &Message, status: u16, to_tag: &str) -> Self {
+        Self::response(to, status, &reason_phrase(status), to_tag)
+    }
+
+    /// Adds several headers.
+    #[must_use]
+    pub(crate) fn headers(self, headers: &[(&'static str, String)]) -> Self {
+        headers.iter().fold(self, |message, (name, value)| message.header(name, value))
     }
 
     fn push(&mut self, name: &str, value: impl Display) {

@@ -39,8 +39,18 @@ impl Dialog {
             remote_target: answer.contact().unwrap_or(&invite.uri).to_owned(),
             routes,
             local_cseq: answer.cseq(),
+            origin: None,
         };
         Self { state, ids: invite.ids.clone(), local: invite.local.clone(), trunk }
+    }
+
+    /// The dialog of an inbound call (§12.1.1).
+    pub(crate) fn inbound(mut state: DialogState, ours: &Invite, trunk: Target) -> Self {
+        // This state is reported with the answer, when the INVITE has its final response.
+        if let Some(origin) = &mut state.origin {
+            origin.invite = None;
+        }
+        Self { state, ids: ours.ids.clone(), local: ours.local.clone(), trunk }
     }
 
     /// A dialog as it was stored, to be ended by another process than the one that began it.

@@ -4,6 +4,8 @@
 use aws_lc_rs::{digest, hmac};
 use yunling_switch_contract::{DialogState, LegId};
 
+use super::stack::Message;
+
 /// Derives the identifiers of legs. Keyed, because whoever can guess a dialog's tags can end the
 /// call: the key must be secret, and the same after a restart.
 #[derive(Clone)]
@@ -74,6 +76,21 @@ impl IdSource {
             tag: dialog.local_tag.clone(),
             cnonce: self.derive("cnonce", leg, u8::MAX, 8),
             branch_stem: self.derive("restored-branch", leg, u8::MAX, 8),
+        }
+    }
+
+    /// The To tag for a request: the same for each retransmission (RFC 3261 §8.2.7).
+    pub(crate) fn tag_for(&self, request: &Message) -> String {
+        let name = format!("{} {}", request.call_id(), request.branch().unwrap_or_default());
+        self.derive("to-tag", &LegId::new(name), 0, 8)
+    }
+
+    /// The identifiers of an inbound leg.
+    pub(crate) fn inbound(&self, leg: &LegId, dialog: &DialogState) -> CallIds {
+        CallIds {
+            call_id: dialog.call_id.clone(),
+            tag: dialog.local_tag.clone(),
+            ..self.of(leg, 0)
         }
     }
 

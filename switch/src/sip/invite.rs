@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use yunling_switch_contract::{
-    IdentityHeader, LegId, Peer, ReliableProvisionals, SessionTimer, Transport,
+    DialogState, IdentityHeader, LegId, Peer, ReliableProvisionals, SessionTimer, Transport,
 };
 
 use super::compose::{ALLOW, Composer};
 use super::fields::options::{RELIABLE, TIMER};
-use super::fields::uri::{bracketed, clean_host, escape_user};
+use super::fields::uri::{bracketed, clean_host, escape_user, user_of};
 use super::ids::{CallIds, IdSource};
 use super::stack::{Message, Method};
 
@@ -114,6 +114,27 @@ impl Invite {
             routes: Vec::new(),
             identity,
             local,
+        }
+    }
+
+    /// Our side of an inbound call, as responses and re-INVITEs present it. A phone has no `peer`.
+    pub(crate) fn inbound(
+        ids: CallIds,
+        dialog: &DialogState,
+        peer: Option<&Peer>,
+        local: LocalParty,
+    ) -> Self {
+        Self {
+            ids,
+            local,
+            uri: dialog.remote_target.clone(),
+            from_uri: dialog.local_uri.clone(),
+            to_uri: dialog.remote_uri.clone(),
+            user: escape_user(&user_of(&dialog.local_uri)),
+            session_timer: peer.map(|peer| peer.session_timer).unwrap_or_default(),
+            reliable: peer.map(|peer| peer.reliable).unwrap_or_default(),
+            routes: Vec::new(),
+            identity: None,
         }
     }
 

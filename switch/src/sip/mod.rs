@@ -1,4 +1,4 @@
-//! SIP as a user agent client speaks it.
+//! SIP as a user agent speaks it.
 //!
 //! Everything here but [`stack`] is pure: it takes parsed messages and the time, and gives back
 //! what is to be sent. [`stack`] owns the sockets and is the only place that names `rsipstack`.

@@ -13,6 +13,7 @@ mod probe;
 mod registration;
 mod requests;
 mod service_routes;
+mod sources;
 
 use std::collections::HashMap;
 use std::panic::AssertUnwindSafe;
@@ -30,6 +31,7 @@ use crate::sip::stack::Stack;
 use crate::sip::timers::Timers;
 use keeper::Leave;
 pub(crate) use service_routes::ServiceRoutes;
+pub(crate) use sources::Sources;
 
 /// The pause before a keeper that panicked is begun anew; it doubles with each time, until one has
 /// run for longer than [`LONGEST_PAUSE`].

@@ -90,6 +90,7 @@ const OWNERS: &[(&str, &[&str])] = &[
     ("rsipstack", &["yunling-switch"]),
     ("sea-orm", &["yunling-store"]),
     ("sea-orm-migration", &["yunling-store"]),
+    ("str0m", &["yunling-switch"]),
 ];
 
 /// How many crates the table knows.

@@ -116,6 +116,9 @@ fn only_tells(kind: &EventKind) -> bool {
         | EventKind::PlayFinished { .. }
         | EventKind::Recorded { .. }
         | EventKind::MediaLost { .. }
+        | EventKind::Held
+        | EventKind::Resumed
+        | EventKind::TransferRequested { .. }
         | EventKind::Ended { .. }
         | EventKind::Reaped { .. } => false,
     }

@@ -29,7 +29,11 @@ pub(crate) fn leg_input(kind: &engine::EventKind) -> Option<LegInput> {
         engine::EventKind::Ended { termination: ended, figures: _ } => {
             LegInput::Ended(termination(ended))
         }
-        engine::EventKind::Recorded { .. } | engine::EventKind::Reaped { .. } => return None,
+        engine::EventKind::Recorded { .. }
+        | engine::EventKind::Reaped { .. }
+        | engine::EventKind::Held
+        | engine::EventKind::Resumed
+        | engine::EventKind::TransferRequested { .. } => return None,
     })
 }
 
@@ -39,7 +43,9 @@ pub(crate) fn termination(ended: &engine::Termination) -> Termination {
         kind: match ended.kind {
             engine::TerminationKind::Rejected => EndKind::Rejected,
             engine::TerminationKind::NoReply => EndKind::NoReply,
-            engine::TerminationKind::Cancelled => EndKind::Cancelled,
+            engine::TerminationKind::Cancelled | engine::TerminationKind::RemoteCancel => {
+                EndKind::Cancelled
+            }
             engine::TerminationKind::CancelledAfterAnswer => EndKind::CancelledAfterAnswer,
             engine::TerminationKind::LocalBye => EndKind::LocalBye,
             engine::TerminationKind::RemoteBye => EndKind::RemoteBye,

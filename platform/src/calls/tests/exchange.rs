@@ -122,6 +122,13 @@ impl Exchange {
                 | Command::Hear { .. }
                 | Command::Record(_)
                 | Command::Acknowledge { .. }
+                | Command::Accept(_)
+                | Command::Ring { .. }
+                | Command::Answer { .. }
+                | Command::DialPhone(_)
+                | Command::Reconnect { .. }
+                | Command::SendDtmf { .. }
+                | Command::TransferResult { .. }
                 | Command::AwaitKeys { .. } => Vec::new(),
             }
         });

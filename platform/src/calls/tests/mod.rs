@@ -34,6 +34,13 @@ fn obliging(command: &engine::Command) -> Vec<engine::EventKind> {
         | engine::Command::Record(_)
         | engine::Command::StopRecording { .. }
         | engine::Command::Acknowledge { .. }
+        | engine::Command::Accept(_)
+        | engine::Command::Ring { .. }
+        | engine::Command::Answer { .. }
+        | engine::Command::DialPhone(_)
+        | engine::Command::Reconnect { .. }
+        | engine::Command::SendDtmf { .. }
+        | engine::Command::TransferResult { .. }
         | engine::Command::AwaitKeys { .. }
         | engine::Command::Reap { .. } => Vec::new(),
     }

@@ -433,6 +433,7 @@ pub(super) fn answered() -> EventKind {
             remote_target: "sip:127.0.0.1:5070".to_owned(),
             routes: Vec::new(),
             local_cseq: 1,
+            origin: None,
         }),
         media: Media { codec: Codec::Pcma, ptime_ms: 20, telephone_event: true },
     }

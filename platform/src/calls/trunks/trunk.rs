@@ -75,6 +75,7 @@ pub(crate) fn plan(trunk: &Trunk) -> TrunkPlan {
             user: register.user.clone(),
             expires_s: register.expires_s,
         }),
+        accept_from: Vec::new(),
         probe_every: trunk.probe_s.map(|seconds| Duration::from_secs(u64::from(seconds))),
     }
 }

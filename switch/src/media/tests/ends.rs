@@ -5,8 +5,8 @@ use yunling_switch_contract::{
     EventKind, LegId, MediaFigures, Owner, PlayEnd, PlayId, PlayItem, PlayMode,
 };
 
-use super::super::NoPorts;
 use super::super::plane::COMMAND_QUEUE;
+use super::super::plane::NoPorts;
 use super::rig::{GATE_MARK, PANIC_MARK, Rig, free_ports, prompt};
 
 #[tokio::test]

@@ -1,4 +1,4 @@
-//! One outbound call as a user agent client sees it, from the INVITE to the last response: a pure
+//! One call, inbound or outbound, from the INVITE to the last response: a pure
 //! machine. Messages, timers and the platform's wishes go in; what to send and what happened come
 //! out as [`Output`]s, in order.
 //!
@@ -7,28 +7,28 @@
 //!    │  └────3xx–6xx, nothing, transport lost────▶ │
 //!    └─2xx after our CANCEL, or no common media──▶ Leaving
 //! ```
+//! An inbound call starts at `Ringing` instead (`uas`), and waits in `Confirming` if it needs the
+//! ACK. `Talking` and `Leaving` (`established`) serve both directions.
+//!
 //! [`Output::Ended`] comes exactly once. The machine may live on behind it as a guard: a CANCEL
 //! that waits for a sign of life, a BYE that nobody answered yet ([`Call::is_over`]).
 //!
 //! Within `Inviting` each branch of the call has an early dialog of its own (`early`); within
 //! `Talking` a session timer runs (`session_timer`) and is refreshed (`refreshing`).
 
-mod early;
 mod errands;
-mod inviting;
-mod leaving;
-mod refreshing;
+mod established;
+mod output;
 mod remains;
-mod requests;
-mod session_timer;
 #[cfg(test)]
 mod tests;
+mod uac;
+mod uas;
 
-use std::net::SocketAddr;
 use std::time::Instant;
 
 use bytes::Bytes;
-use yunling_switch_contract::{DialogState, HangUpWhy, Termination, TerminationKind, Transport};
+use yunling_switch_contract::{HangUpWhy, Termination, TerminationKind};
 
 use super::authorizer::Authorizer;
 use super::dialog::Dialog;
@@ -40,83 +40,20 @@ use super::timers::Timers;
 use super::transaction::ClientTransaction;
 use crate::sdp::{Agreement, Session};
 use errands::Errands;
-use inviting::{Attempts, Inviting};
-use leaving::Leaving;
-use refreshing::{Refresh, Reinvite};
+use established::leaving::Leaving;
+use established::refreshing::{Refresh, Reinvite};
+use established::requests::AwaitedAck;
+pub(crate) use established::session_timer::MOST_RAISES;
+use established::session_timer::{Clock, Terms};
+pub(crate) use output::{Hop, Output, Purpose, Sending};
 pub(crate) use remains::{Late, Remains};
 use remains::{SentAck, SentReply};
-use requests::AwaitedAck;
-pub(crate) use session_timer::MOST_RAISES;
-use session_timer::{Clock, Terms};
-
-/// Where something goes.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Hop {
-    /// There.
-    Known(Target),
-    /// Back to where a request came from: a response, for which no connection is ever made.
-    Back(Target),
-    /// To the host of a URI that the peer gave us.
-    Uri {
-        uri: String,
-        /// By this transport unless the URI names another. A peer that was called by TCP and
-        /// forgets to say so in its Contact is not fallen upon with datagrams.
-        usual: Transport,
-        /// To there if the URI leads nowhere: the trunk, which called itself the next hop to
-        /// whatever name its own network knows.
-        otherwise: Target,
-    },
-}
-
-/// What is being sent, for the case that it cannot be.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Purpose {
-    Invite,
-    Cancel,
-    Bye,
-    /// A re-INVITE or UPDATE of ours.
-    Refresh,
-    /// An ACK, a PRACK or a response: the peer asks again if it is lost.
-    Reply,
-}
-
-/// Bytes on their way.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Sending {
-    pub bytes: Bytes,
-    pub hop: Hop,
-    pub purpose: Purpose,
-}
-
-/// What the shell carries out.
-#[derive(Debug, Clone, PartialEq)]
-pub(crate) enum Output {
-    Send(Sending),
-    /// The first 1xx, and it is not an 18x.
-    Trying,
-    /// An 18x.
-    Ringing {
-        code: u16,
-        early_media: bool,
-    },
-    /// A branch of the call described its media before the answer: it may be heard.
-    Early(Agreement),
-    /// A 2xx; audio may flow. It is acknowledged, or its ACK waits ([`Call::acknowledge`]).
-    Answered {
-        dialog: Box<DialogState>,
-        agreement: Agreement,
-    },
-    /// The peer changed the session.
-    Changed(Agreement),
-    /// A key by INFO.
-    Key(char),
-    /// Somebody who is not the trunk asked for its password: to be counted.
-    ForeignChallenge(SocketAddr),
-    /// Audio ends now, the leg a little later.
-    StopMedia,
-    /// The leg is over. Once.
-    Ended(Termination),
-}
+use uac::inviting::{Attempts, Inviting};
+use uas::confirming::{Confirming, DeferredBye};
+use uas::ringing::Ringing;
+pub(crate) use uas::screening::{Status, screen};
+use uas::transaction::FinishedInvite;
+pub(crate) use uas::transaction::InviteServer;
 
 /// See the module's head.
 #[derive(Debug)]
@@ -132,6 +69,8 @@ pub(crate) struct Call {
     /// The last of them, while it waits to be sent.
     held: Option<HeldAck>,
     last_reply: Option<SentReply>,
+    /// The INVITE of an inbound call.
+    received: Option<FinishedInvite>,
     /// The last re-INVITE of ours.
     reinvite: Option<Reinvite>,
     errands: Errands,
@@ -151,6 +90,8 @@ struct HeldAck {
 #[derive(Debug)]
 enum Stage {
     Inviting(Inviting),
+    Ringing(Box<Ringing>),
+    Confirming(Confirming),
     Talking(Talking),
     Leaving(Leaving),
     Over,
@@ -203,8 +144,21 @@ impl Call {
         now: Instant,
         out: &mut Vec<Output>,
     ) -> Self {
+        let mut call = Self::new(invite, trunk, authorizer, session, timers);
+        call.send_invite(1, Attempts::default(), now, out);
+        call
+    }
+
+    /// A call that has not started. [`Call::accept`] makes it an inbound call.
+    pub(crate) fn new(
+        invite: Invite,
+        trunk: Target,
+        authorizer: Authorizer,
+        session: Session,
+        timers: Timers,
+    ) -> Self {
         let terms = Terms::of(invite.session_timer);
-        let mut call = Self {
+        Self {
             invite,
             trunk,
             timers,
@@ -218,9 +172,8 @@ impl Call {
             errands: Errands::default(),
             stage: Stage::Over,
             reported: false,
-        };
-        call.send_invite(1, Attempts::default(), now, out);
-        call
+            received: None,
+        }
     }
 
     /// Nothing is left to be done, not even in the background.
@@ -238,7 +191,7 @@ impl Call {
         match self.stage {
             Stage::Inviting(_) => !self.reported,
             Stage::Leaving(_) => true,
-            Stage::Talking(_) | Stage::Over => false,
+            Stage::Ringing(_) | Stage::Confirming(_) | Stage::Talking(_) | Stage::Over => false,
         }
     }
 
@@ -276,10 +229,12 @@ impl Call {
     pub(crate) fn on_hang_up(&mut self, why: HangUpWhy, now: Instant, out: &mut Vec<Output>) {
         match std::mem::replace(&mut self.stage, Stage::Over) {
             Stage::Inviting(inviting) => self.cancel(inviting, why, now, out),
-            Stage::Talking(talking) => {
+            Stage::Ringing(ringing) => self.decline(ringing, why, now, out),
+            Stage::Talking(Talking { dialog, peer, .. })
+            | Stage::Confirming(Confirming { dialog, peer, bye: None, .. }) => {
                 let reason = super::fields::reason::of_hang_up(why);
                 let termination = Termination::new(TerminationKind::LocalBye);
-                self.leave(talking.dialog, talking.peer, termination, Some(reason), now, out);
+                self.leave(dialog, peer, termination, Some(reason), now, out);
             }
             stage => self.stage = stage,
         }
@@ -296,6 +251,8 @@ impl Call {
     pub(crate) fn deadline(&self) -> Option<Instant> {
         let stage = match &self.stage {
             Stage::Inviting(inviting) => inviting.deadline(self.reported),
+            Stage::Ringing(ringing) => ringing.deadline(),
+            Stage::Confirming(confirming) => confirming.deadline(self.reported),
             Stage::Talking(talking) => talking.deadline(),
             Stage::Leaving(leaving) => leaving.deadline(self.reported),
             Stage::Over => None,
@@ -312,6 +269,8 @@ impl Call {
         }
         match std::mem::replace(&mut self.stage, Stage::Over) {
             Stage::Inviting(inviting) => self.inviting_on_time(inviting, now, out),
+            Stage::Ringing(ringing) => self.ringing_on_time(ringing, now, out),
+            Stage::Confirming(confirming) => self.confirming_on_time(confirming, now, out),
             Stage::Leaving(leaving) => self.leaving_on_time(leaving, now, out),
             Stage::Talking(talking) => self.talking_on_time(talking, now, out),
             Stage::Over => {}
@@ -380,7 +339,20 @@ impl Call {
     pub(crate) fn into_remains(self) -> Remains {
         let mut acks = self.acks;
         acks.extend(self.reinvite.and_then(Reinvite::into_ack));
-        Remains::new(acks, self.last_reply)
+        Remains::new(acks, self.last_reply, self.received)
+    }
+
+    /// Completes the set-up, in either direction.
+    fn establish(
+        &mut self,
+        dialog: Dialog,
+        peer: PeerSide,
+        agreement: Agreement,
+        clock: Option<Clock>,
+        out: &mut Vec<Output>,
+    ) {
+        out.push(Output::Answered { dialog: Box::new(dialog.state().clone()), agreement });
+        self.stage = Stage::Talking(Talking { dialog, peer, agreement, clock, refresh: None });
     }
 
     fn end(&mut self, termination: Termination, out: &mut Vec<Output>) {
@@ -416,7 +388,8 @@ impl Call {
         match &self.stage {
             Stage::Talking(talking) => Some(&talking.dialog),
             Stage::Leaving(leaving) => Some(&leaving.dialog),
-            Stage::Inviting(_) | Stage::Over => None,
+            Stage::Confirming(confirming) => Some(&confirming.dialog),
+            Stage::Inviting(_) | Stage::Ringing(_) | Stage::Over => None,
         }
     }
 

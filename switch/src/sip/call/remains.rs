@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 
-use super::{Hop, Message, Start};
+use super::{FinishedInvite, Hop, Message, Start};
 use crate::sip::stack::Method;
 
 /// An ACK of ours.
@@ -31,9 +31,17 @@ pub(crate) struct SentReply {
 }
 
 impl SentReply {
+    pub(super) fn to(request: &Message, bytes: Bytes) -> Self {
+        Self {
+            cseq: request.cseq(),
+            branch: request.branch().unwrap_or_default().to_owned(),
+            bytes,
+        }
+    }
+
     /// Whether the request is the one that was answered, come again.
     pub(super) fn is_for(&self, request: &Message) -> bool {
-        self.cseq == request.cseq() && request.branch() == Some(self.branch.as_str())
+        self.cseq == request.cseq() && request.branch().unwrap_or_default() == self.branch
     }
 }
 
@@ -42,6 +50,7 @@ impl SentReply {
 pub(crate) struct Remains {
     acks: Vec<SentAck>,
     last_reply: Option<SentReply>,
+    received: Option<FinishedInvite>,
 }
 
 /// What to do with a late message.
@@ -58,12 +67,19 @@ pub(crate) enum Late {
 }
 
 impl Remains {
-    pub(super) fn new(acks: Vec<SentAck>, last_reply: Option<SentReply>) -> Self {
-        Self { acks, last_reply }
+    pub(super) fn new(
+        acks: Vec<SentAck>,
+        last_reply: Option<SentReply>,
+        received: Option<FinishedInvite>,
+    ) -> Self {
+        Self { acks, last_reply, received }
     }
 
     /// What a late message wants.
     pub(crate) fn on_message(&self, message: &Message) -> Late {
+        if let Some(invite) = self.received.as_ref().filter(|invite| invite.owns(message)) {
+            return invite.response(message).map_or(Late::Ignore, Late::RepeatBack);
+        }
         match message.start() {
             Start::Response { status, .. } if *status >= 200 => {
                 let to_tag = message.tag_of_to().unwrap_or_default();

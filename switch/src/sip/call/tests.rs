@@ -11,7 +11,7 @@ mod refreshes;
 
 use std::time::Duration;
 
-use yunling_switch_contract::{Codec, Credentials, IdentityHeader, LegId, Peer};
+use yunling_switch_contract::{Codec, Credentials, IdentityHeader, LegId, Peer, Transport};
 
 use super::*;
 use crate::sip::ids::IdSource;

@@ -87,6 +87,23 @@ pub(crate) fn escape_user(user: &str) -> String {
     escaped
 }
 
+/// The user of a `sip:`, `sips:` or `tel:` URI: unescaped, without parameters or control
+/// characters, and at most 128 characters long. Empty if there is none.
+pub(crate) fn user_of(uri: &str) -> String {
+    let user = match uri.split_once(':') {
+        Some((scheme, number)) if scheme.eq_ignore_ascii_case("tel") => number,
+        Some((_, rest)) => rest.split_once('@').map_or("", |(user, _)| user),
+        None => "",
+    };
+    let user = unescape(user.split([';', ':', '?']).next().unwrap_or_default());
+    user.chars().filter(|c| !c.is_control()).take(128).collect()
+}
+
+/// Decodes `%XX` escapes.
+pub(crate) fn unescape(text: &str) -> String {
+    percent_encoding::percent_decode_str(text).decode_utf8_lossy().into_owned()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -2,6 +2,7 @@
 //! same way. [`Output::Reaped`] comes exactly once; the machine lives on behind it until 64·T1 to
 //! acknowledge and end what answers late.
 
+mod inbound;
 #[cfg(test)]
 mod tests;
 
@@ -48,6 +49,10 @@ pub(crate) struct Reaping {
     /// session, which is rare.
     later: Range<u32>,
     bye: Option<Byeing>,
+    /// The final response to an inbound INVITE, and when it is sent at the latest.
+    refusal: Option<(Bytes, Instant)>,
+    /// That response until its ACK.
+    refusing: Option<ClientTransaction>,
     tag: String,
     report_at: Instant,
     over_at: Instant,
@@ -118,6 +123,8 @@ impl Reaping {
         let tag = dialog.state().local_tag.clone();
         let mut reaping = Self::new(None, tag, (authorizer, trunk, timers), now);
         let outcome = ReapOutcome::Ended(Termination::new(TerminationKind::LocalBye));
+        reaping.refusal =
+            inbound::refusal(dialog.state()).map(|bytes| (bytes, now + timers.t1 * 4));
         reaping.send_bye(dialog, outcome, now, out);
         reaping
     }
@@ -136,6 +143,8 @@ impl Reaping {
             cancels: Vec::new(),
             later: 0..0,
             bye: None,
+            refusal: None,
+            refusing: None,
             tag,
             report_at: now + timers.reap,
             over_at: now + timers.t1x64(),
@@ -155,12 +164,17 @@ impl Reaping {
         self.transactions()
             .filter_map(ClientTransaction::deadline)
             .chain(report)
+            .chain(self.refusal.as_ref().map(|(_, at)| *at))
             .fold(self.over_at, Instant::min)
     }
 
     fn transactions(&self) -> impl Iterator<Item = &ClientTransaction> {
         let bye = self.bye.as_ref().and_then(|bye| bye.transaction.as_ref());
-        self.cancels.iter().filter_map(|cancel| cancel.transaction.as_ref()).chain(bye)
+        self.cancels
+            .iter()
+            .filter_map(|cancel| cancel.transaction.as_ref())
+            .chain(bye)
+            .chain(&self.refusing)
     }
 
     /// A message with the orphan's Call-ID.
@@ -202,6 +216,14 @@ impl Reaping {
         {
             let hop = bye.dialog.hop();
             out.push(sending(transaction.request().clone(), hop));
+        }
+        if self.refusal.as_ref().is_some_and(|(_, at)| *at <= now) {
+            self.send_refusal(now, out);
+        }
+        if let Some(refusing) = &mut self.refusing
+            && refusing.on_time(&self.timers, now) == Due::Resend
+        {
+            out.push(sending(refusing.request().clone(), Hop::Known(self.trunk)));
         }
         if now >= self.report_at {
             let outcome = match &self.bye {
@@ -339,6 +361,12 @@ impl Reaping {
         } else {
             bye.outcome.clone()
         };
+        self.send_refusal(now, out);
+        if status >= 300 && self.refusing.is_some() {
+            // An ACK will show that the call was still ringing.
+            return;
+        }
+        self.refusing = None;
         self.report(outcome, out);
     }
 
@@ -351,6 +379,13 @@ impl Reaping {
     ) {
         let known = self.bye.as_ref().is_some_and(|bye| bye.dialog.owns(request));
         let (status, phrase) = match method {
+            Method::Ack if known && self.refusing.take().is_some() => {
+                let termination = Termination {
+                    sip_code: Some(inbound::STATUS),
+                    ..Termination::new(TerminationKind::Cancelled)
+                };
+                return self.report(ReapOutcome::NeverAnswered(termination), out);
+            }
             Method::Ack => return,
             Method::Bye if known => (200, "OK"),
             _ => (481, "Call/Transaction Does Not Exist"),

@@ -58,6 +58,7 @@ impl Orphan {
             remote_uri: "sip:1@10.0.0.1".into(),
             remote_target: "sip:b@10.0.0.1".into(),
             routes: vec![],
+            origin: None,
             local_cseq: 4,
         };
         let ids = IdSource::new(&[3; 32]).restored(&LegId::new("CA1"), &state);

@@ -15,6 +15,7 @@ use std::hash::{BuildHasher as _, RandomState};
 use std::net::IpAddr;
 use std::time::{Duration, Instant};
 
+use ipnet::IpNet;
 use parking_lot::Mutex;
 
 use crate::config::FloodLimits;
@@ -89,6 +90,8 @@ struct Allowances {
     /// How far a source may run ahead.
     tolerance: Duration,
     known: HashMap<Source, Instant>,
+    /// The sources of trunks, sorted and without overlaps.
+    trusted: Vec<IpNet>,
     lines_since: Option<Instant>,
     lines: u32,
 }
@@ -102,6 +105,7 @@ impl Allowances {
             interval,
             tolerance: interval * limits.burst.max(1),
             known: HashMap::new(),
+            trusted: Vec::new(),
             lines_since: None,
             lines: 0,
         }
@@ -109,7 +113,7 @@ impl Allowances {
 
     fn admit(&mut self, ip: IpAddr, cost: u32, now: Instant) -> Verdict {
         let source = Source::from(ip);
-        if self.is_known(source, now) {
+        if self.is_known(source, now) || self.is_trusted(ip) {
             return Verdict::Admit;
         }
         let interval = self.interval;
@@ -157,6 +161,12 @@ impl Allowances {
         self.known
             .get(&source)
             .is_some_and(|since| now.saturating_duration_since(*since) < KNOWN_FOR)
+    }
+
+    fn is_trusted(&self, ip: IpAddr) -> bool {
+        let ip = ip.to_canonical();
+        let after = self.trusted.partition_point(|network| network.network() <= ip);
+        self.trusted[..after].last().is_some_and(|network| network.contains(&ip))
     }
 
     fn vouch(&mut self, ip: IpAddr, now: Instant) {
@@ -220,7 +230,15 @@ impl Flood {
 
     /// Whether a source is known.
     pub(super) fn is_known(&self, ip: IpAddr) -> bool {
-        self.allowances.lock().is_known(Source::from(ip), Instant::now())
+        let allowances = self.allowances.lock();
+        allowances.is_known(Source::from(ip), Instant::now()) || allowances.is_trusted(ip)
+    }
+
+    /// Replaces the networks that are always known.
+    pub(super) fn trust(&self, networks: &[IpNet]) {
+        let mut trusted = IpNet::aggregate(&networks.to_vec());
+        trusted.sort_by_key(IpNet::network);
+        self.allowances.lock().trusted = trusted;
     }
 }
 

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 
 use rsipstack::sip::{self, Headers, SipMessage};
 
+use super::{Path, Target};
 use crate::sip::fields::{self, NameAddr, Via};
 use crate::sip::limits;
 
@@ -108,6 +109,8 @@ pub(crate) struct Message {
     body: Vec<u8>,
     /// The method and URI of a request as they came, for [`Message::written`].
     request: Option<(sip::Method, sip::Uri)>,
+    /// How it arrived.
+    pub path: Option<Path>,
 }
 
 impl Message {
@@ -131,7 +134,7 @@ impl Message {
             }
         };
         let mut message =
-            Self { start, cseq: 0, cseq_method: Method::Other, headers, body, request };
+            Self { start, cseq: 0, cseq_method: Method::Other, headers, body, request, path: None };
         let headers = message.headers.iter().map(|header| (header.name(), header.value()));
         if let Some(what) = limits::excess(headers, message.body.len()) {
             return Err(Flaw::TooMuch(what));
@@ -234,6 +237,24 @@ impl Message {
         self.header("Via").and_then(Via::parse)?.branch()
     }
 
+    /// The Request-URI; empty for a response.
+    pub(crate) fn request_uri(&self) -> String {
+        self.request.as_ref().map(|(_, uri)| uri.to_string()).unwrap_or_default()
+    }
+
+    /// The URI of a header such as From or To.
+    pub(crate) fn uri_of(&self, header: &str) -> Option<&str> {
+        let value = self.header(header)?;
+        // Some gateways do not quote a display name that contains a comma.
+        let first = if value.contains('<') { value } else { fields::list(value).next()? };
+        NameAddr::parse(first).map(|party| party.uri)
+    }
+
+    /// `back` with the port that the message came from, whatever its Via says.
+    pub(crate) fn source(&self, back: Target) -> Target {
+        Target { address: self.path.map_or(back.address, |path| path.remote), ..back }
+    }
+
     /// The URI of the first Contact.
     pub(crate) fn contact(&self) -> Option<&str> {
         let entry = fields::list(self.header("Contact")?).next()?;
@@ -274,4 +295,9 @@ impl Message {
         });
         is_sdp.then(|| std::str::from_utf8(&self.body).ok())?
     }
+}
+
+/// The standard reason phrase of a status.
+pub(crate) fn reason_phrase(status: u16) -> String {
+    sip::StatusCode::from(status).text().to_owned()
 }

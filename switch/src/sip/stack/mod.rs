@@ -40,7 +40,7 @@ mod tls;
 mod verifier;
 mod watch;
 
-pub(crate) use message::{Message, Method, Start};
+pub(crate) use message::{Message, Method, Start, reason_phrase};
 #[cfg(test)]
 pub(crate) use names::Questions;
 pub(crate) use reach::Reached;
@@ -135,6 +135,8 @@ pub(crate) enum Unreachable {
     Tls(String),
     #[error("{0:?} is no SIP URI that can be called")]
     Uri(String),
+    #[error("the phone is not registered or its connection is closed")]
+    Phone,
 }
 
 /// A socket that is bound and not read yet.
@@ -281,6 +283,11 @@ impl Stack {
         self.flood.is_known(source)
     }
 
+    /// Exempts the sources of trunks from the flood limits. Replaces the previous list.
+    pub(crate) fn trust(&self, networks: &[ipnet::IpNet]) {
+        self.flood.trust(networks);
+    }
+
     async fn put(&self, bytes: &[u8], target: Target, over: OverWhat) -> Result<Lost, Unreachable> {
         tracing::trace!(to = %target.address, message = %String::from_utf8_lossy(bytes), "sent");
         let at = Instant::now();
@@ -357,9 +364,10 @@ impl Dispatch {
     fn message(&self, message: SipMessage, from: Target, local: SocketAddr) {
         let source = from.address;
         match Message::from_parser(message) {
-            Ok(message) => {
+            Ok(mut message) => {
                 tracing::trace!(from = %source, ?message, "received");
                 let path = Path { transport: from.transport, local, remote: source };
+                message.path = Some(path);
                 self.watched.received(&message, path);
                 let back = Target::back(&message, from.transport, source, from.listener);
                 if (self.on_message)(message, back) == Belongs::ToACall {

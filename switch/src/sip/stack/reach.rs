@@ -49,6 +49,48 @@ impl Stack {
         Err(failure)
     }
 
+    /// Resolves a trunk's name. Empty if that fails.
+    pub(crate) async fn locate(&self, peer: &Peer) -> Vec<(IpAddr, u16)> {
+        self.resolver.locate(&peer.host, peer.port, peer.transport, 0).await.unwrap_or_default()
+    }
+
+    /// The result of [`Stack::locate`], if it needs no DNS query.
+    pub(crate) fn located(&self, peer: &Peer) -> Option<Vec<(IpAddr, u16)>> {
+        self.resolver.located(&peer.host, peer.port, peer.transport, 0)?.ok()
+    }
+
+    /// A UDP address as a target, if we have a socket of its family.
+    pub(crate) fn udp_target(&self, address: SocketAddr) -> Option<Target> {
+        let listener = self.listener(Transport::Udp, address.ip())?;
+        Some(Target { transport: Transport::Udp, address, listener })
+    }
+
+    /// Where to connect if the connection of a trunk's INVITE closes (RFC 3261 §18.2.2).
+    pub(crate) fn fallback(
+        &self,
+        mut source: Target,
+        via_port: Option<u16>,
+        peer: &Peer,
+    ) -> Target {
+        if source.is_reliable() {
+            source.address.set_port(via_port.unwrap_or(source.transport.usual_port()));
+        }
+        if source.transport == Transport::Tls {
+            source.listener = self.streams.tls().number(peer).unwrap_or(source.listener);
+        }
+        source
+    }
+
+    /// How we present ourselves to a peer that contacted us: with the socket that it used.
+    pub(crate) fn party_for(&self, source: &Target) -> LocalParty {
+        let connection = self.streams.link(*source).map(|link| link.local);
+        let party = self.party(source, connection.or(Some(self.listeners[0].advertised)));
+        match self.listeners.get(source.listener) {
+            Some(listener) => LocalParty { advertised: listener.advertised, ..party },
+            None => party,
+        }
+    }
+
     /// Connects once more to a server whose connection was lost.
     pub(crate) async fn reach_again(&self, target: Target) -> Result<Reached, Unreachable> {
         self.connect(target, self.connect).await

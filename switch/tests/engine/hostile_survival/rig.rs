@@ -62,6 +62,7 @@ impl Rig {
             user_agent: "Yunling test".into(),
             id_key: [9; 32],
             timers: Timers::default(),
+            phones: yunling_switch::PhoneConfig::default(),
             command_queue: 64,
         };
         let events = Arc::new(Events::default());

@@ -191,3 +191,31 @@ async fn what_belongs_to_no_call_is_answered() {
         assert!(response.contains(&format!("Call-ID: outside-{method}")), "{response}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_inbound_call_is_ended_whether_answered_or_ringing() {
+    for is_answered in [true, false] {
+        let port = free_port();
+        let life = move || {
+            tokio::runtime::Runtime::new().unwrap().block_on(async {
+                let rig = Rig::with(at_port(port)).await;
+                let mut carrier = super::inbound::carrier(&rig);
+                carrier.send("INVITE", 1, "", super::hand::SDP);
+                (carrier, rig.incoming().dialog)
+            })
+        };
+        let (mut carrier, dialog) = tokio::task::spawn_blocking(life).await.unwrap();
+        let rig = Rig::with(at_port(port)).await;
+        reap(&rig, Orphan::Answered { peer: peer(carrier.address.port()), dialog });
+        let bye = carrier.recv("BYE");
+        if is_answered {
+            carrier.respond(&bye, "200 OK", "");
+            rig.until("Reaped Ended").await;
+        } else {
+            carrier.respond(&bye, "481 No Such Call", "");
+            carrier.to = super::user_agent::header(&carrier.expect(503, "1 INVITE"), "To").into();
+            carrier.send("ACK", 1, "", "");
+            rig.until("Reaped NeverAnswered").await;
+        }
+    }
+}

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
+use yunling_switch_contract::{Accept, Incoming, SipTrace, Source};
 use yunling_switch_contract::{
     Codec, Command, Credentials, Dial, DialogState, Engine, Event, EventKind, EventSink, HangUpWhy,
     LegId, Owner, Peer, Play, PlayId, PlayItem, PlayMode, Prompt, Transport, TrunkEvent,
@@ -22,10 +23,25 @@ pub(crate) struct Events {
     lines: Mutex<Vec<(String, Event)>>,
     pub trunks: Mutex<Vec<TrunkEvent>>,
     came: Notify,
+    pub incoming: Mutex<Vec<Incoming>>,
+    pub trace: Mutex<Vec<SipTrace>>,
     panic_at: Mutex<Option<&'static str>>,
 }
 
 impl EventSink for Events {
+    fn incoming(&self, call: Incoming) -> bool {
+        self.incoming.lock().push(call);
+        true
+    }
+
+    fn wants_trace(&self) -> bool {
+        true
+    }
+
+    fn trace(&self, message: SipTrace) {
+        self.trace.lock().push(message);
+    }
+
     fn trunk(&self, event: TrunkEvent) {
         let line = super::trunk_rig::line(&event.kind);
         let panics = self.panic_at.lock().is_some_and(|at| line == at);
@@ -57,6 +73,11 @@ fn line(kind: &EventKind) -> String {
         EventKind::PlayFinished { play, end } => format!("PlayFinished {} {end:?}", play.0),
         EventKind::Ended { termination, .. } => format!("Ended {termination}"),
         EventKind::Reaped { outcome } => format!("Reaped {outcome:?}"),
+        EventKind::Held => "Held".into(),
+        EventKind::Resumed => "Resumed".into(),
+        EventKind::TransferRequested { target, replaces } => {
+            format!("Transfer {target} {replaces:?}")
+        }
         EventKind::EarlyAudio => "EarlyAudio".into(),
         EventKind::MediaLost { .. } => "MediaLost".into(),
         EventKind::Recorded { recording, failure, .. } => {
@@ -106,11 +127,37 @@ pub(crate) fn config() -> SwitchConfig {
         user_agent: "Yunling test".into(),
         id_key: [9; 32],
         timers: timers(),
+        phones: yunling_switch::PhoneConfig::default(),
         command_queue: 64,
     }
 }
 
 impl Rig {
+    pub(crate) fn send(&self, command: Command) {
+        self.switch.send(command).unwrap();
+    }
+
+    /// Waits for the next inbound call.
+    pub(crate) fn incoming(&self) -> Incoming {
+        wait_for(|| self.events.incoming.lock().pop())
+    }
+
+    pub(crate) fn accept(&self, call: &Incoming) {
+        let peer = matches!(call.source, Source::Trunks(_)).then(|| peer(9));
+        let (leg, codecs) = (self.leg.clone(), vec![Codec::Pcma]);
+        self.send(Command::Accept(Box::new(Accept {
+            incoming: call.id,
+            leg,
+            owner: Owner(7),
+            peer,
+            codecs,
+        })));
+    }
+
+    pub(crate) fn answer(&self) {
+        self.send(Command::Answer { leg: self.leg.clone() });
+    }
+
     pub(crate) async fn start() -> Self {
         Self::with(config()).await
     }
@@ -240,4 +287,17 @@ pub(crate) fn with_password(mut peer: Peer) -> Peer {
 pub(crate) fn over_tcp(mut peer: Peer) -> Peer {
     peer.transport = Transport::Tcp;
     peer
+}
+
+/// Polls until there is a value.
+#[track_caller]
+pub(crate) fn wait_for<T>(mut poll: impl FnMut() -> Option<T>) -> T {
+    let since = Instant::now();
+    loop {
+        if let Some(value) = poll() {
+            return value;
+        }
+        assert!(since.elapsed() < PATIENCE, "timed out");
+        std::thread::sleep(Duration::from_millis(5));
+    }
 }

@@ -83,7 +83,7 @@ impl StreamHand {
 }
 
 /// The length of the first message of a text, if it is there to its end.
-fn length_of_first(text: &str) -> Option<usize> {
+pub(crate) fn length_of_first(text: &str) -> Option<usize> {
     let head = text.find("\r\n\r\n")? + 4;
     let body = text[..head].lines().find_map(|line| line.strip_prefix("Content-Length: "));
     let length = head + body.unwrap().parse::<usize>().unwrap();

@@ -10,6 +10,7 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::crypto::aws_lc_rs as provider;
 use tokio_rustls::rustls::pki_types::ServerName;
 use tokio_rustls::rustls::{ClientConfig, RootCertStore};
+use tokio_rustls::rustls::{ClientConnection, StreamOwned};
 use yunling_switch::{SwitchConfig, TlsIdentity};
 use yunling_switch_contract::{HangUpWhy, Peer, TlsTrust, Transport};
 
@@ -18,6 +19,7 @@ use super::carrier::{AUDIO, Carrier, Step};
 use super::relay::{Identity, Relay};
 use super::rig::{Rig, config, listen};
 use super::trunk_rig::{hasty, registering};
+use super::user_agent::{UserAgent, unused_address};
 
 const ADDRESS: &str = "127.0.0.1";
 
@@ -210,7 +212,7 @@ async fn a_carrier_that_asks_for_our_certificate_gets_it() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_socket_for_tls_is_listened_on() {
     let identity = Identity::of(ADDRESS);
-    let base = hasty();
+    let base = config();
     let config = SwitchConfig {
         sip_listen: [base.sip_listen.clone(), vec![listen(Transport::Tls, "127.0.0.1:0")]].concat(),
         tls: Some(identity.ours()),
@@ -226,7 +228,8 @@ async fn a_socket_for_tls_is_listened_on() {
         .with_no_client_auth();
     let stream = TcpStream::connect(rig.switch.addresses()[2].1).await.unwrap();
     let name = ServerName::try_from(ADDRESS).unwrap();
-    let mut stream = TlsConnector::from(Arc::new(config)).connect(name, stream).await.unwrap();
+    let mut stream =
+        TlsConnector::from(Arc::new(config.clone())).connect(name.clone(), stream).await.unwrap();
     let options = "OPTIONS sip:a@127.0.0.1 SIP/2.0\r\nVia: SIP/2.0/TLS 127.0.0.1:9;branch=z9hG4bKo\r\n\
         From: <sip:x@127.0.0.1>;tag=f\r\nTo: <sip:a@127.0.0.1>\r\nCall-ID: i\r\nCSeq: 7 OPTIONS\r\n\
         Content-Length: 0\r\n\r\n";
@@ -238,6 +241,13 @@ async fn a_socket_for_tls_is_listened_on() {
         let text = String::from_utf8_lossy(&buffer[..length]).into_owned();
         assert!(text.starts_with(expected), "{text}");
     }
+    let connect = || {
+        let stream = std::net::TcpStream::connect(rig.switch.addresses()[2].1).unwrap();
+        stream.set_read_timeout(Some(super::hand::PATIENCE)).unwrap();
+        let client = ClientConnection::new(Arc::new(config.clone()), name.clone()).unwrap();
+        UserAgent::over(StreamOwned::new(client, stream), unused_address())
+    };
+    super::inbound::complete_call(&rig, connect()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

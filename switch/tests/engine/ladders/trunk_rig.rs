@@ -24,13 +24,25 @@ pub(crate) fn hasty() -> SwitchConfig {
 /// A trunk that we register with as `u1`, for ten minutes.
 pub(crate) fn registering(peer: Peer) -> TrunkPlan {
     let register = Some(Registering { user: "u1".into(), expires_s: 600 });
-    TrunkPlan { name: Arc::from(peer.name.as_str()), peer, register, probe_every: None }
+    TrunkPlan {
+        name: Arc::from(peer.name.as_str()),
+        peer,
+        accept_from: Vec::new(),
+        register,
+        probe_every: None,
+    }
 }
 
 /// A trunk that is asked once a minute whether it lives.
 pub(crate) fn probed(peer: Peer) -> TrunkPlan {
     let probe_every = Some(Duration::from_millis(1_200));
-    TrunkPlan { name: Arc::from(peer.name.as_str()), peer, register: None, probe_every }
+    TrunkPlan {
+        name: Arc::from(peer.name.as_str()),
+        peer,
+        accept_from: Vec::new(),
+        register: None,
+        probe_every,
+    }
 }
 
 pub(crate) fn line(kind: &TrunkEventKind) -> String {

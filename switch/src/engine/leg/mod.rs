@@ -1,9 +1,10 @@
 //! One leg's task: the shell round the call machine. It owns the leg's media, feeds the machine
 //! with messages, timers and the platform's wishes, and carries out what it decides.
 
+mod setup;
+
 use std::collections::VecDeque;
 use std::panic::AssertUnwindSafe;
-use std::pin::pin;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -11,24 +12,30 @@ use futures_util::FutureExt as _;
 use tokio::sync::mpsc;
 use tokio::time::sleep_until;
 use tokio_util::sync::CancellationToken;
+use tracing::Instrument as _;
 use yunling_switch_contract::{
-    Dial, EventKind, HangUpWhy, KeySource, Media, MediaFigures, Peer, PlayEnd, Termination,
+    EventKind, HangUpWhy, KeySource, Media, MediaFigures, Peer, PlayEnd, Termination,
     TerminationKind,
 };
 
-use super::registry::{HangUpLatch, Inbox, LegCommand, LegEnds, Letter, Registry};
+use super::registry::{HangUpLatch, Inbox, LegCommand, LegEnds, Letter};
 use super::report::Report;
-use super::{Core, figures};
-use crate::media::{Agreed, MediaLeg, NoPorts, Phase};
-use crate::sdp::{Agreement, Session};
-use crate::sip::authorizer::Authorizer;
-use crate::sip::call::{Call, Output, Purpose, Sending};
-use crate::sip::invite::Invite;
+use super::{Core, Following, figures};
+use crate::media::{Agreed, MediaLeg, Phase};
+use crate::sdp::Agreement;
+use crate::sip::call::{Call, Hop, Output, Purpose, Sending};
 use crate::sip::stack::{Lost, Reached, Target, Unreachable};
+pub(super) use setup::Setup;
+
+/// Starts a leg's task.
+pub(super) fn spawn(core: Arc<Core>, setup: Setup, ends: LegEnds, report: Report) {
+    let span = tracing::info_span!("leg", id = %report.leg, owner = report.owner.0);
+    tokio::spawn(supervise(core, setup, ends, report).instrument(span));
+}
 
 /// Runs a leg to its end. A panic ends the leg with `EngineFault`; what the network knows of it
 /// gets one CANCEL or BYE.
-pub(super) async fn supervise(core: Arc<Core>, dial: Box<Dial>, ends: LegEnds, report: Report) {
+async fn supervise(core: Arc<Core>, setup: Setup, ends: LegEnds, report: Report) {
     let mut leg = Leg {
         core,
         report,
@@ -41,15 +48,17 @@ pub(super) async fn supervise(core: Arc<Core>, dial: Box<Dial>, ends: LegEnds, r
         answered: false,
         dialled_at: Instant::now(),
         replied: false,
-        peer: dial.peer.clone(),
+        peer: None,
+        flow: None,
+        followed: None,
         lost: None,
     };
-    let ran = AssertUnwindSafe(leg.run(&dial, &ends.hang_up)).catch_unwind().await;
+    let ran = AssertUnwindSafe(leg.run(setup, &ends.hang_up)).catch_unwind().await;
     if ran.is_err() {
-        tracing::error!(leg = %dial.leg, "a leg's task panicked: the leg is ended");
+        tracing::error!(leg = %leg.report.leg, "a leg's task panicked: the leg is ended");
         figures::leg_panicked();
         if AssertUnwindSafe(leg.abandon()).catch_unwind().await.is_err() {
-            tracing::error!(leg = %dial.leg, "ending the leg panicked too");
+            tracing::error!(leg = %leg.report.leg, "ending the leg panicked too");
         }
     }
 }
@@ -66,7 +75,11 @@ struct Leg {
     answered: bool,
     dialled_at: Instant,
     replied: bool,
-    peer: Peer,
+    /// The trunk of an outbound call.
+    peer: Option<Box<Peer>>,
+    /// The connection that a trunk's INVITE came over.
+    flow: Option<Target>,
+    followed: Option<Following>,
     /// Of the connection that the INVITE goes over, and then the BYE.
     lost: Lost,
 }
@@ -82,65 +95,9 @@ enum Wake {
 }
 
 impl Leg {
-    async fn run(&mut self, dial: &Dial, hang_up: &HangUpLatch) {
-        let core = Arc::clone(&self.core);
-        let local = match core.media.open(dial.leg.clone(), dial.owner) {
-            Ok(media) => self.media.insert(media).local(),
-            Err::<_, NoPorts>(error) => {
-                return self.end_with(TerminationKind::NoRoom, &error.to_string()).await;
-            }
-        };
-        // Nothing has left yet: a wish to hang up ends the leg on the spot.
-        let prepared = {
-            let lot = core.ids.of(&dial.leg, dial.attempt).lot();
-            let mut reaching = pin!(core.stack.reach(&dial.peer, lot));
-            loop {
-                tokio::select! {
-                    biased;
-                    why = hang_up.asked() => break Err(why),
-                    reached = &mut reaching => break Ok(reached),
-                    Some(command) = self.commands.recv() => self.on_command(command),
-                }
-            }
-        };
-        let Reached { target: trunk, party, lost, servers } = match prepared {
-            Ok(Ok(reached)) => reached,
-            Ok(Err(error)) => {
-                return self.end_with(TerminationKind::Unreachable, &error.to_string()).await;
-            }
-            Err(HangUpWhy::NoReply | HangUpWhy::RingTimeout) => {
-                return self.end_with(TerminationKind::NoReply, "").await;
-            }
-            Err(_) => return self.end_with(TerminationKind::Cancelled, "").await,
-        };
-        let mut invite = Invite::new(
-            &core.ids,
-            &dial.leg,
-            dial.attempt,
-            &dial.peer,
-            (&dial.to, &dial.from),
-            party,
-        );
-        invite.routes = core.trunks.service_route(&dial.peer.name);
-        self.inbox = Some(Registry::open_inbox(&core.registry, &invite.ids.call_id));
-        let call_id = &invite.ids.call_id;
-        let _followed = core.tracer.follow(call_id, dial.owner, &dial.leg, dial.attempt);
-        (self.trunk, self.lost) = (Some(trunk), lost);
-        self.dialled_at = Instant::now();
-        let credentials = dial.peer.credentials.clone();
-        let authorizer = Authorizer::new(credentials, servers, invite.ids.cnonce.clone());
-        let session = Session::new(invite.ids.session_id(), local, dial.codecs.clone());
-        let mut out = Vec::new();
-        self.call = Some(Call::start(
-            invite,
-            trunk,
-            authorizer,
-            session,
-            core.timers,
-            self.dialled_at,
-            &mut out,
-        ));
-        self.carry_out(out).await;
+    async fn run(&mut self, setup: Setup, hang_up: &HangUpLatch) {
+        // Boxed, so that a long call does not keep the memory of its set-up.
+        Box::pin(self.set_up(setup, hang_up)).await;
         self.serve(hang_up).await;
         if let (Some(call), Some(inbox)) = (self.call.take(), self.inbox.take()) {
             inbox.leave(call.into_remains());
@@ -179,9 +136,11 @@ impl Leg {
                 }
                 Wake::Letter(letter) => call.on_message(&letter.0, letter.1, now, &mut out),
                 Wake::Command(LegCommand::Acknowledge) => call.acknowledge(&mut out),
+                Wake::Command(LegCommand::Ring) => call.ring(now, &mut out),
+                Wake::Command(LegCommand::Answer) => call.answer(now, &mut out),
                 Wake::Command(command) => self.on_command(command),
                 Wake::Time => call.on_time(now, &mut out),
-                Wake::ConnectionLost => self.on_connection_lost(&mut out).await,
+                Wake::ConnectionLost => Box::pin(self.on_connection_lost(&mut out)).await,
                 Wake::MediaEnded => {
                     call.abandon(now, &mut out);
                     self.end_with(TerminationKind::EngineFault, "the leg's media ended").await;
@@ -236,7 +195,8 @@ impl Leg {
                     media.await_keys(on);
                 }
             }
-            (LegCommand::StopPlay(_), None) | (LegCommand::Acknowledge, _) => {}
+            (LegCommand::StopPlay(_), None)
+            | (LegCommand::Acknowledge | LegCommand::Ring | LegCommand::Answer, _) => {}
         }
     }
 
@@ -260,7 +220,9 @@ impl Leg {
                 Output::Early(agreement) => self.connect(agreement, Phase::Early),
                 Output::Answered { dialog, agreement } => {
                     self.on_reply();
-                    figures::answered(self.dialled_at.elapsed());
+                    if self.peer.is_some() {
+                        figures::answered(self.dialled_at.elapsed());
+                    }
                     self.answered = true;
                     self.connect(agreement, Phase::Answered);
                     let media = Media {
@@ -305,8 +267,19 @@ impl Leg {
         out
     }
 
+    /// Uses the connection of an inbound call while it is open, and a new one after that.
+    fn route(&self, hop: Hop) -> Hop {
+        let (Some(flow), Some(trunk)) = (self.flow, self.trunk) else { return hop };
+        match (hop, self.core.stack.is_linked(&flow)) {
+            (Hop::Uri { .. }, true) => Hop::Known(flow),
+            (Hop::Back(back), false) if back == flow => Hop::Known(trunk),
+            (hop, _) => hop,
+        }
+    }
+
     async fn send(&mut self, sending: Sending) -> Option<(Purpose, Unreachable)> {
         let Sending { bytes, hop, purpose } = sending;
+        let hop = self.route(hop);
         let courier = &self.core.courier;
         if purpose == Purpose::Reply {
             // Nothing hangs on it, and an answer is told behind its ACK: it must not wait.
@@ -316,7 +289,7 @@ impl Leg {
         if self.is_cut_off(purpose) {
             return None;
         }
-        match courier.send(&bytes, &hop).await {
+        match Box::pin(courier.send(&bytes, &hop)).await {
             Ok(lost) => {
                 if purpose == Purpose::Bye {
                     self.lost = lost;
@@ -328,31 +301,6 @@ impl Leg {
                 tracing::debug!(?purpose, %error, "a SIP message could not be sent");
                 Some((purpose, error))
             }
-        }
-    }
-
-    /// A server that was silent, or that answered 503 before all else, is left out of the next
-    /// calls for some seconds, if its trunk has others (RFC 3263 §4.3); one that says for how long it
-    /// takes none, for that time. The platform is told of it where there is no other.
-    async fn blame_server(&self, termination: &mut Termination) {
-        let Some(trunk) = &self.trunk else { return };
-        let stack = &self.core.stack;
-        if let Some(seconds) = termination.retry_after_s {
-            stack.shun_for(self.core.timers.second * seconds, trunk);
-            if stack.has_fresh(&self.peer, 0).await {
-                termination.retry_after_s = None;
-            }
-            return;
-        }
-        let is_silent = termination.kind == TerminationKind::NoReply;
-        if !self.replied && (is_silent || termination.sip_code == Some(503)) {
-            stack.shun(trunk);
-        }
-    }
-
-    fn on_reply(&mut self) {
-        if !std::mem::replace(&mut self.replied, true) {
-            figures::first_reply(self.dialled_at.elapsed());
         }
     }
 
@@ -421,7 +369,8 @@ async fn letter(inbox: Option<&mut Inbox>) -> Option<Letter> {
     inbox?.recv().await
 }
 
-async fn at(deadline: Option<Instant>) {
+/// Sleeps until the deadline, or forever without one.
+pub(super) async fn at(deadline: Option<Instant>) {
     match deadline {
         Some(deadline) => sleep_until(deadline.into()).await,
         None => std::future::pending().await,

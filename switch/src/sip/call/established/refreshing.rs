@@ -9,11 +9,11 @@ use yunling_switch_contract::{Refresher, Termination, TerminationKind};
 
 use super::requests::AwaitedAck;
 use super::session_timer::Clock;
-use super::{
-    Call, Hop, MOST_RAISES, Message, Output, Purpose, SentAck, Stage, Talking, termination_of,
-};
 use crate::sdp::take_answer;
 use crate::sip::authorizer::Tries;
+use crate::sip::call::{
+    Call, Hop, MOST_RAISES, Message, Output, Purpose, SentAck, Stage, Talking, termination_of,
+};
 use crate::sip::compose::ALLOW;
 use crate::sip::fields::reason::TIMER_EXPIRY;
 use crate::sip::fields::session_expires::delta_seconds;
@@ -23,7 +23,7 @@ use crate::sip::transaction::{ClientTransaction, Due};
 
 /// A refresh under way.
 #[derive(Debug)]
-pub(super) struct Refresh {
+pub(in crate::sip::call) struct Refresh {
     method: Method,
     cseq: u32,
     transaction: ClientTransaction,
@@ -34,7 +34,7 @@ pub(super) struct Refresh {
 
 /// A re-INVITE of ours. Its final response is acknowledged however late it comes, and each time.
 #[derive(Debug)]
-pub(super) struct Reinvite {
+pub(in crate::sip::call) struct Reinvite {
     cseq: u32,
     ack_of_failure: Bytes,
     hop: Hop,
@@ -44,14 +44,14 @@ pub(super) struct Reinvite {
 
 impl Reinvite {
     /// Its ACK, if it was sent.
-    pub(super) fn into_ack(self) -> Option<SentAck> {
+    pub(in crate::sip::call) fn into_ack(self) -> Option<SentAck> {
         self.ack
     }
 }
 
 impl Talking {
     /// When [`Call::talking_on_time`] wants to be called next.
-    pub(super) fn deadline(&self) -> Option<Instant> {
+    pub(in crate::sip::call) fn deadline(&self) -> Option<Instant> {
         let ack = self.peer.awaited_ack.as_ref().map(AwaitedAck::deadline);
         let refresh = match &self.refresh {
             Some(refresh) => refresh.transaction.deadline(),
@@ -69,12 +69,12 @@ impl Talking {
     }
 
     /// A re-INVITE of ours has no final response yet.
-    pub(super) fn awaits_answer(&self) -> bool {
+    pub(in crate::sip::call) fn awaits_answer(&self) -> bool {
         self.refresh.as_ref().is_some_and(|refresh| refresh.method == Method::Invite)
     }
 
     /// A refresh could not be sent. A repetition that fails is no worse than one that is lost.
-    pub(super) fn refresh_not_sent(&mut self, timers: &Timers, now: Instant) {
+    pub(in crate::sip::call) fn refresh_not_sent(&mut self, timers: &Timers, now: Instant) {
         if self.refresh.as_ref().is_some_and(|refresh| !refresh.resent) {
             self.refresh = None;
             self.retry(timers, now);
@@ -98,7 +98,7 @@ impl Talking {
 impl Call {
     /// Runs the session timer and the refresh under way. Gives the stage back, or nothing if the
     /// call has left it.
-    pub(super) fn session_on_time(
+    pub(in crate::sip::call) fn session_on_time(
         &mut self,
         mut talking: Talking,
         now: Instant,
@@ -176,7 +176,7 @@ impl Call {
     }
 
     /// A response to a re-INVITE of ours, known as such by its branch.
-    pub(super) fn on_reinvite_response(
+    pub(in crate::sip::call) fn on_reinvite_response(
         &mut self,
         response: &Message,
         status: u16,
@@ -228,7 +228,7 @@ impl Call {
     }
 
     /// A response to our UPDATE or re-INVITE, whose ACK has left.
-    pub(super) fn on_refresh_response(
+    pub(in crate::sip::call) fn on_refresh_response(
         &mut self,
         response: &Message,
         status: u16,
@@ -342,7 +342,9 @@ impl Call {
     /// same each time, and not known to the peer: all that chance is wanted for.
     fn glare_wait(&self, cseq: u32) -> Duration {
         let mixed = (self.invite.ids.session_id() ^ cseq).wrapping_mul(0x9E37_79B1) >> 16;
-        self.timers.second * (210 + mixed % 191) / 100
+        // The other side waits up to 2 s.
+        let steps = if self.received.is_some() { mixed % 201 } else { 210 + mixed % 191 };
+        self.timers.second * steps / 100
     }
 
     fn expire(

@@ -5,22 +5,22 @@ use std::time::Instant;
 use yunling_switch_contract::{HangUpWhy, ReliableProvisionals, Termination, TerminationKind};
 
 use super::early::{Branches, Early, Provisional};
-use super::{
-    Call, HeldAck, Hop, MOST_RAISES, Message, Output, Purpose, Sending, Stage, Talking, Terms,
-    shortened, termination_of,
-};
 use crate::sdp::{Agreement, Unusable, take_answer};
 use crate::sip::authorizer::{Refusal, Tries};
+use crate::sip::call::{
+    Call, HeldAck, Hop, MOST_RAISES, Message, Output, Purpose, Sending, Stage, Terms, shortened,
+    termination_of,
+};
 use crate::sip::dialog::Dialog;
 use crate::sip::fields::options;
-use crate::sip::fields::reason::of_hang_up;
+use crate::sip::fields::reason::{INCOMPATIBLE, of_hang_up};
 use crate::sip::invite::LocalParty;
 use crate::sip::stack::Method;
 use crate::sip::transaction::{ClientTransaction, Due};
 
 /// An INVITE under way.
 #[derive(Debug)]
-pub(super) struct Inviting {
+pub(in crate::sip::call) struct Inviting {
     invite: ClientTransaction,
     cseq: u32,
     authorization: Vec<(&'static str, String)>,
@@ -37,7 +37,7 @@ pub(super) struct Inviting {
 
 /// What was tried for this call and what came of it, over all repetitions of the INVITE.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Attempts {
+pub(in crate::sip::call) struct Attempts {
     tries: Tries,
     /// How often the session interval was raised.
     raises: u32,
@@ -69,7 +69,7 @@ enum Cancel {
 }
 
 impl Inviting {
-    pub(super) fn deadline(&self, reported: bool) -> Option<Instant> {
+    pub(in crate::sip::call) fn deadline(&self, reported: bool) -> Option<Instant> {
         let cancel = match &self.cancel {
             Cancel::Sent { transaction, report_at, over_at } => {
                 let resend = transaction.as_ref().and_then(ClientTransaction::deadline);
@@ -82,12 +82,12 @@ impl Inviting {
     }
 
     /// Nothing has come at all, over all repetitions of the INVITE.
-    pub(super) fn is_unanswered(&self) -> bool {
+    pub(in crate::sip::call) fn is_unanswered(&self) -> bool {
         self.attempts.reply == Reply::Nothing
     }
 
     /// The INVITE is on its first way out.
-    pub(super) fn is_first_sending(&self) -> bool {
+    pub(in crate::sip::call) fn is_first_sending(&self) -> bool {
         self.is_unanswered() && !self.resent
     }
 
@@ -98,7 +98,7 @@ impl Inviting {
 
 impl Call {
     /// Sends an INVITE, the first one or one that does what a response to the one before asked for.
-    pub(super) fn send_invite(
+    pub(in crate::sip::call) fn send_invite(
         &mut self,
         cseq: u32,
         attempts: Attempts,
@@ -153,7 +153,7 @@ impl Call {
         }
     }
 
-    pub(super) fn on_invite_response(
+    pub(in crate::sip::call) fn on_invite_response(
         &mut self,
         response: &Message,
         status: u16,
@@ -276,18 +276,14 @@ impl Call {
                 if self.timers.acknowledge.is_zero() {
                     self.acknowledge(out);
                 }
-                let state = Box::new(dialog.state().clone());
-                out.push(Output::Answered { dialog: state, agreement });
                 let clock =
                     self.terms.as_ref().map(|terms| terms.agreed(response, &self.timers, now));
-                self.stage =
-                    Stage::Talking(Talking { dialog, peer, agreement, clock, refresh: None });
+                self.establish(dialog, peer, agreement, clock, out);
             }
             Err(why) => {
                 let mut termination = termination_of(TerminationKind::NoCommonMedia, response);
                 termination.text = why.to_string();
-                let reason = "Q.850;cause=88;text=\"Incompatible destination\"";
-                self.leave(dialog, peer, termination, Some(reason), now, out);
+                self.leave(dialog, peer, termination, Some(INCOMPATIBLE), now, out);
             }
         }
     }
@@ -356,7 +352,7 @@ impl Call {
     /// The platform wants it to end before an answer. Without any reply to the present INVITE there
     /// is nothing that a CANCEL may be sent for yet: the leg is reported at once, and the CANCEL
     /// waits behind it. A challenge is no reply in that sense: it ended the INVITE before.
-    pub(super) fn cancel(
+    pub(in crate::sip::call) fn cancel(
         &mut self,
         mut inviting: Inviting,
         why: HangUpWhy,
@@ -398,7 +394,7 @@ impl Call {
         self.stage = Stage::Inviting(inviting);
     }
 
-    pub(super) fn on_cancel_response(&mut self, response: &Message, status: u16) {
+    pub(in crate::sip::call) fn on_cancel_response(&mut self, response: &Message, status: u16) {
         if !self.invite.owns(response) || status < 200 {
             return;
         }
@@ -410,7 +406,7 @@ impl Call {
         }
     }
 
-    pub(super) fn inviting_on_time(
+    pub(in crate::sip::call) fn inviting_on_time(
         &mut self,
         mut inviting: Inviting,
         now: Instant,
@@ -450,7 +446,7 @@ impl Call {
 
 impl Inviting {
     /// A provisional response to the present INVITE came: its timers are off.
-    pub(super) fn invite_is_proceeding(&self) -> bool {
+    pub(in crate::sip::call) fn invite_is_proceeding(&self) -> bool {
         self.invite.deadline().is_none()
     }
 }

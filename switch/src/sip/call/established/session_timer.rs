@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use yunling_switch_contract::{Refresher, SessionTimer};
 
-use super::Message;
+use crate::sip::call::Message;
 use crate::sip::fields::session_expires::delta_seconds;
 use crate::sip::fields::{RefresherRole, SessionExpires, options};
 use crate::sip::timers::Timers;
@@ -23,7 +23,7 @@ pub(crate) const MOST_RAISES: u32 = 2;
 
 /// What we ask for, as the peer's 422s have raised it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Terms {
+pub(in crate::sip::call) struct Terms {
     interval_s: u32,
     min_s: u32,
     refresher: Option<Refresher>,
@@ -31,7 +31,7 @@ pub(super) struct Terms {
 
 impl Terms {
     /// Nothing, if no timer is offered.
-    pub(super) fn of(setting: SessionTimer) -> Option<Self> {
+    pub(in crate::sip::call) fn of(setting: SessionTimer) -> Option<Self> {
         match setting {
             SessionTimer::Off => None,
             SessionTimer::Offered { interval_s, min_s, refresher } => {
@@ -42,7 +42,7 @@ impl Terms {
     }
 
     /// The headers of the INVITE.
-    pub(super) fn headers(&self) -> [(&'static str, String); 2] {
+    pub(in crate::sip::call) fn headers(&self) -> [(&'static str, String); 2] {
         let refresher = match self.refresher {
             None => "",
             Some(Refresher::Us) => ";refresher=uac",
@@ -52,7 +52,10 @@ impl Terms {
     }
 
     /// The headers of a refresh of ours: whoever refreshes goes on to.
-    pub(super) fn headers_of_refresh(&self, clock: &Clock) -> [(&'static str, String); 2] {
+    pub(in crate::sip::call) fn headers_of_refresh(
+        &self,
+        clock: &Clock,
+    ) -> [(&'static str, String); 2] {
         self.written(clock.interval_s, ";refresher=uac")
     }
 
@@ -74,12 +77,16 @@ impl Terms {
     }
 
     /// Takes a 422 to the INVITE.
-    pub(super) fn raise_for_invite(&mut self, response: &Message) -> bool {
+    pub(in crate::sip::call) fn raise_for_invite(&mut self, response: &Message) -> bool {
         self.raise(response, self.interval_s)
     }
 
     /// Takes a 422 to a refresh.
-    pub(super) fn raise_for_refresh(&mut self, response: &Message, clock: &mut Clock) -> bool {
+    pub(in crate::sip::call) fn raise_for_refresh(
+        &mut self,
+        response: &Message,
+        clock: &mut Clock,
+    ) -> bool {
         let raised = self.raise(response, clock.interval_s);
         clock.interval_s = clock.interval_s.max(self.min_s);
         raised
@@ -87,12 +94,17 @@ impl Terms {
 
     /// The clock that a 2xx to the INVITE starts (§7.2). A peer that says nothing of a timer has
     /// none: we refresh for ourselves, and so see whether it lives.
-    pub(super) fn agreed(&self, answer: &Message, timers: &Timers, now: Instant) -> Clock {
+    pub(in crate::sip::call) fn agreed(
+        &self,
+        answer: &Message,
+        timers: &Timers,
+        now: Instant,
+    ) -> Clock {
         self.clock(answer, (self.interval_s, self.refresher), timers, now)
     }
 
     /// The clock that a 2xx to our refresh starts.
-    pub(super) fn refreshed(
+    pub(in crate::sip::call) fn refreshed(
         &self,
         answer: &Message,
         clock: &Clock,
@@ -123,7 +135,7 @@ impl Terms {
 
 /// A session that is to be refreshed.
 #[derive(Debug, Clone)]
-pub(super) struct Clock {
+pub(in crate::sip::call) struct Clock {
     interval_s: u32,
     refresher: Refresher,
     /// When we refresh; absent where the peer does.
@@ -146,37 +158,42 @@ impl Clock {
     }
 
     /// When the call is given up.
-    pub(super) fn over_at(&self) -> Instant {
+    pub(in crate::sip::call) fn over_at(&self) -> Instant {
         self.over_at
     }
 
     /// When a refresh of ours is due.
-    pub(super) fn refresh_at(&self) -> Option<Instant> {
+    pub(in crate::sip::call) fn refresh_at(&self) -> Option<Instant> {
         self.refresh_at
     }
 
     /// Who refreshes.
-    pub(super) fn refresher(&self) -> Refresher {
+    pub(in crate::sip::call) fn refresher(&self) -> Refresher {
         self.refresher
     }
 
     /// A refresh failed for now: the next is made after `wait`, or in the middle of what is left of
     /// the session if that is sooner, so that there is one at all. Never sooner than `least`: a peer
     /// that says "at once" each time would have us ask without end.
-    pub(super) fn retry_after(&mut self, wait: Duration, least: Duration, now: Instant) {
+    pub(in crate::sip::call) fn retry_after(
+        &mut self,
+        wait: Duration,
+        least: Duration,
+        now: Instant,
+    ) {
         let left = self.over_at.saturating_duration_since(now);
         self.refresh_at = Some(now + wait.min(left / 2).max(least));
     }
 
     /// A refresh is due now, of another kind than the one that failed.
-    pub(super) fn refresh_now(&mut self, now: Instant) {
+    pub(in crate::sip::call) fn refresh_now(&mut self, now: Instant) {
         self.refresh_at = Some(now);
     }
 }
 
 /// What a re-INVITE or UPDATE of the peer's is answered with, as to its session timer (§9).
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Answer {
+pub(in crate::sip::call) enum Answer {
     /// These headers in the 2xx, and from then on this interval and refresher.
     Take { headers: Vec<(&'static str, String)>, clock: Option<(u32, Refresher)> },
     /// 422 with this Min-SE: the interval is too small.
@@ -187,7 +204,11 @@ pub(super) enum Answer {
 
 /// Decides that. A timer that is off is answered where the peer does all the work, which it can only
 /// if it speaks of timers itself, and never ends a call.
-pub(super) fn answer(terms: Option<&Terms>, clock: Option<&Clock>, request: &Message) -> Answer {
+pub(in crate::sip::call) fn answer(
+    terms: Option<&Terms>,
+    clock: Option<&Clock>,
+    request: &Message,
+) -> Answer {
     let said = request.header("Session-Expires").and_then(SessionExpires::parse);
     let required = options::names(request.headers("Require"), options::TIMER);
     let spoken = required || options::names(request.headers("Supported"), options::TIMER);
@@ -258,7 +279,7 @@ fn agreed(interval_s: u32, refresher: Refresher, spoken: bool) -> Vec<(&'static 
 }
 
 /// The clock that our 2xx to a request of the peer's starts.
-pub(super) fn restarted(
+pub(in crate::sip::call) fn restarted(
     (interval_s, refresher): (u32, Refresher),
     timers: &Timers,
     now: Instant,

@@ -4,15 +4,15 @@ use std::time::Instant;
 
 use yunling_switch_contract::Termination;
 
-use super::{Call, Message, Output, PeerSide, Purpose, Stage};
 use crate::sip::authorizer::Tries;
+use crate::sip::call::{Call, Confirming, DeferredBye, Message, Output, PeerSide, Purpose, Stage};
 use crate::sip::dialog::Dialog;
 use crate::sip::stack::Method;
 use crate::sip::transaction::{ClientTransaction, Due};
 
 /// A BYE under way.
 #[derive(Debug)]
-pub(super) struct Leaving {
+pub(in crate::sip::call) struct Leaving {
     pub dialog: Dialog,
     pub peer: PeerSide,
     pub termination: Termination,
@@ -25,7 +25,7 @@ pub(super) struct Leaving {
 }
 
 impl Leaving {
-    pub(super) fn deadline(&self, reported: bool) -> Option<Instant> {
+    pub(in crate::sip::call) fn deadline(&self, reported: bool) -> Option<Instant> {
         let report = (!reported).then_some(self.report_at);
         [self.bye.deadline(), report].into_iter().flatten().min()
     }
@@ -34,7 +34,7 @@ impl Leaving {
 impl Call {
     /// Ends an answered call with BYE; the termination is reported when the peer has replied, or
     /// after the farewell time.
-    pub(super) fn leave(
+    pub(in crate::sip::call) fn leave(
         &mut self,
         dialog: Dialog,
         peer: PeerSide,
@@ -47,6 +47,11 @@ impl Call {
         self.acknowledge(out);
         out.push(Output::StopMedia);
         let report_at = now + self.timers.farewell;
+        if peer.awaited_ack.as_ref().is_some_and(|awaited| awaited.is_initial) {
+            let bye = Some(DeferredBye { termination, reason, report_at });
+            self.stage = Stage::Confirming(Confirming { dialog, peer, clock: None, bye });
+            return;
+        }
         let tries = Tries::default();
         self.send_bye(dialog, peer, termination, reason, (tries, report_at), now, out);
     }
@@ -82,7 +87,7 @@ impl Call {
     /// The connection that our BYE left by was lost before an answer to it. Whether the peer had taken
     /// it is not known, so it goes once more: to one that had, the call does not exist (481), and is
     /// over all the same.
-    pub(super) fn on_bye_lost(&mut self, out: &mut Vec<Output>) {
+    pub(in crate::sip::call) fn on_bye_lost(&mut self, out: &mut Vec<Output>) {
         let Stage::Leaving(leaving) = &mut self.stage else { return };
         if std::mem::replace(&mut leaving.sent_anew, true) {
             let termination = leaving.termination.clone();
@@ -94,7 +99,7 @@ impl Call {
         self.send(bytes, hop, Purpose::Bye, out);
     }
 
-    pub(super) fn on_bye_response(
+    pub(in crate::sip::call) fn on_bye_response(
         &mut self,
         response: &Message,
         status: u16,
@@ -124,7 +129,7 @@ impl Call {
         }
     }
 
-    pub(super) fn leaving_on_time(
+    pub(in crate::sip::call) fn leaving_on_time(
         &mut self,
         mut leaving: Leaving,
         now: Instant,

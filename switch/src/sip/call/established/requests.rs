@@ -6,21 +6,27 @@ use bytes::Bytes;
 use yunling_switch_contract::{Termination, TerminationKind};
 
 use super::session_timer::{self, Answer};
-use super::{Call, Hop, Message, Output, Purpose, Sending, SentReply, Stage, Talking, shortened};
 use crate::sdp::{Unusable, take_answer, take_offer};
+use crate::sip::call::{
+    Call, Confirming, Hop, Message, Output, PeerSide, Purpose, SentReply, Stage, Talking, shortened,
+};
 use crate::sip::compose::{ALLOW, Composer};
+use crate::sip::dialog::Dialog;
 use crate::sip::fields::reason::TIMER_EXPIRY;
 use crate::sip::fields::{Reason, dtmf, options};
 use crate::sip::stack::{Method, Target};
+use crate::sip::timers::Timers;
 
 /// The options that a peer may require of us.
-const KNOWN_OPTIONS: [&str; 2] = [options::TIMER, options::RELIABLE];
+pub(in crate::sip::call) const KNOWN_OPTIONS: [&str; 2] = [options::TIMER, options::RELIABLE];
 
-/// A 2xx of ours to a re-INVITE, repeated until its ACK comes. A peer that sends none in 64·T1 is
+/// A 2xx of ours to an INVITE, repeated until its ACK comes. A peer that sends none in 64·T1 is
 /// taken for gone, and the call is ended (§13.3.1.4, §14.2).
 #[derive(Debug)]
-pub(super) struct AwaitedAck {
-    cseq: u32,
+pub(in crate::sip::call) struct AwaitedAck {
+    pub cseq: u32,
+    /// It answers the INVITE that began the call.
+    pub is_initial: bool,
     answer: Bytes,
     back: Target,
     /// The 2xx carried our offer: the ACK carries the answer.
@@ -31,7 +37,27 @@ pub(super) struct AwaitedAck {
 }
 
 impl AwaitedAck {
-    pub(super) fn deadline(&self) -> Instant {
+    pub(in crate::sip::call) fn new(
+        invite: &Message,
+        answer: Bytes,
+        back: Target,
+        offered: bool,
+        timers: &Timers,
+        now: Instant,
+    ) -> Self {
+        Self {
+            cseq: invite.cseq(),
+            is_initial: invite.tag_of_to().is_none(),
+            answer,
+            back,
+            offered,
+            resend_at: now + timers.t1,
+            interval: timers.t1,
+            over_at: now + timers.t1x64(),
+        }
+    }
+
+    pub(in crate::sip::call) fn deadline(&self) -> Instant {
         self.resend_at.min(self.over_at)
     }
 }
@@ -39,38 +65,54 @@ impl AwaitedAck {
 impl Call {
     /// Runs the session timer; repeats the 2xx to a re-INVITE if it is due, and ends the call if it
     /// was in vain.
-    pub(super) fn talking_on_time(
+    pub(in crate::sip::call) fn talking_on_time(
         &mut self,
         talking: Talking,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
         let Some(mut talking) = self.session_on_time(talking, now, out) else { return };
-        if let Some(awaited) = &mut talking.peer.awaited_ack {
-            if now >= awaited.over_at {
-                let mut termination = Termination::new(TerminationKind::LocalBye);
-                termination.text =
-                    "the peer never acknowledged our answer to its re-INVITE".to_owned();
-                return self.leave(
-                    talking.dialog,
-                    talking.peer,
-                    termination,
-                    Some(TIMER_EXPIRY),
-                    now,
-                    out,
-                );
-            }
-            if now >= awaited.resend_at {
-                awaited.interval = (awaited.interval * 2).min(self.timers.t2);
-                awaited.resend_at = now + awaited.interval;
-                let (bytes, hop) = (awaited.answer.clone(), Hop::Back(awaited.back));
-                out.push(Output::Send(Sending { bytes, hop, purpose: Purpose::Reply }));
-            }
+        if self.resend_answer(&mut talking.peer, now, out) {
+            self.stage = Stage::Talking(talking);
+        } else {
+            self.leave_unacknowledged(talking.dialog, talking.peer, now, out);
         }
-        self.stage = Stage::Talking(talking);
     }
 
-    pub(super) fn on_request(
+    /// Retransmits an unacknowledged 2xx when it is due. Returns false once it has timed out.
+    pub(in crate::sip::call) fn resend_answer(
+        &self,
+        peer: &mut PeerSide,
+        now: Instant,
+        out: &mut Vec<Output>,
+    ) -> bool {
+        let Some(awaited) = &mut peer.awaited_ack else { return true };
+        if now >= awaited.over_at {
+            return false;
+        }
+        if now >= awaited.resend_at {
+            awaited.interval = (awaited.interval * 2).min(self.timers.t2);
+            awaited.resend_at = now + awaited.interval;
+            self.send(awaited.answer.clone(), Hop::Back(awaited.back), Purpose::Reply, out);
+        }
+        true
+    }
+
+    pub(in crate::sip::call) fn leave_unacknowledged(
+        &mut self,
+        dialog: Dialog,
+        mut peer: PeerSide,
+        now: Instant,
+        out: &mut Vec<Output>,
+    ) {
+        let is_initial = peer.awaited_ack.take().is_some_and(|awaited| awaited.is_initial);
+        let request = if is_initial { "INVITE" } else { "re-INVITE" };
+        let mut termination = Termination::new(TerminationKind::LocalBye);
+        termination.text = format!("the peer never acknowledged our answer to its {request}");
+        self.leave(dialog, peer, termination, Some(TIMER_EXPIRY), now, out);
+    }
+
+    pub(in crate::sip::call) fn on_request(
         &mut self,
         request: &Message,
         method: Method,
@@ -84,7 +126,18 @@ impl Call {
             self.send(reply.bytes.clone(), Hop::Back(back), Purpose::Reply, out);
             return;
         }
+        if let Some(invite) = self.received.as_ref().filter(|invite| invite.owns(request))
+            && !matches!(self.stage, Stage::Ringing(_))
+        {
+            if let Some(response) = invite.response(request) {
+                self.send(response, Hop::Back(back), Purpose::Reply, out);
+            }
+            return;
+        }
+        let is_confirming = matches!(self.stage, Stage::Confirming(_));
         let (dialog, peer) = match &mut self.stage {
+            Stage::Ringing(_) => return self.on_ringing_request(request, back, now, out),
+            Stage::Confirming(confirming) => (&confirming.dialog, &mut confirming.peer),
             Stage::Talking(talking) => (&talking.dialog, &mut talking.peer),
             Stage::Leaving(leaving) => (&leaving.dialog, &mut leaving.peer),
             Stage::Inviting(_) => return self.on_early_request(request, method, back, out),
@@ -94,6 +147,7 @@ impl Call {
             return self.no_such_call(request, method, back, out);
         }
         match method {
+            Method::Ack if is_confirming => return self.on_first_ack(request, now, out),
             Method::Ack => return self.on_ack(request, out),
             Method::Cancel => {
                 // What it would cancel is answered already (§9.2).
@@ -115,13 +169,21 @@ impl Call {
         }
         match method {
             Method::Bye => self.on_bye(request, back, out),
+            Method::Invite | Method::Update if is_confirming => {
+                self.reply(
+                    request,
+                    self.response(request, 491, "Request Pending").bare(),
+                    back,
+                    out,
+                );
+            }
             Method::Invite | Method::Update => self.on_offer(request, method, back, now, out),
             Method::Info => self.on_info(request, back, out),
             Method::Options => {
                 let ok = self.response(request, 200, "OK").header("Allow", ALLOW);
                 self.reply(request, ok.header("Accept", "application/sdp").bare(), back, out);
             }
-            // We send no provisional response that it could acknowledge (RFC 3262 §3).
+            // No provisional response is unacknowledged after the answer (RFC 3262 §3).
             Method::Prack => self.no_such_call(request, method, back, out),
             Method::Ack | Method::Cancel | Method::Register | Method::Other => {
                 let refusal = self.response(request, 405, "Method Not Allowed");
@@ -136,6 +198,7 @@ impl Call {
         match std::mem::replace(&mut self.stage, Stage::Over) {
             // Both hung up at once: ours was first.
             Stage::Leaving(leaving) => self.end(leaving.termination, out),
+            Stage::Confirming(Confirming { bye: Some(bye), .. }) => self.end(bye.termination, out),
             _ => {
                 let reason = Reason::from_headers(request.headers("Reason"));
                 out.push(Output::StopMedia);
@@ -249,15 +312,8 @@ impl Call {
         self.reply(request, ok.clone(), back, out);
         let Stage::Talking(talking) = &mut self.stage else { return };
         if method == Method::Invite {
-            talking.peer.awaited_ack = Some(AwaitedAck {
-                cseq: request.cseq(),
-                answer: ok,
-                back,
-                offered,
-                resend_at: now + self.timers.t1,
-                interval: self.timers.t1,
-                over_at: now + self.timers.t1x64(),
-            });
+            talking.peer.awaited_ack =
+                Some(AwaitedAck::new(request, ok, back, offered, &self.timers, now));
         }
         if let Some(agreement) = changed {
             talking.agreement = agreement;
@@ -266,8 +322,13 @@ impl Call {
     }
 
     /// The 2xx to a request that may change the session and the peer's address.
-    fn accepted(&self, request: &Message) -> Composer {
-        self.response(request, 200, "OK")
+    pub(in crate::sip::call) fn accepted(&self, request: &Message) -> Composer {
+        self.with_contact(self.response(request, 200, "OK"))
+    }
+
+    /// Adds our Contact and capabilities.
+    pub(in crate::sip::call) fn with_contact(&self, message: Composer) -> Composer {
+        message
             .header("Contact", self.invite.local.contact(&self.invite.user))
             .header("Allow", ALLOW)
             .maybe("Supported", self.invite.supported())
@@ -327,15 +388,25 @@ impl Call {
         }
     }
 
-    fn response(&self, request: &Message, status: u16, phrase: &str) -> Composer {
+    pub(in crate::sip::call) fn response(
+        &self,
+        request: &Message,
+        status: u16,
+        phrase: &str,
+    ) -> Composer {
         Composer::response(request, status, phrase, &self.invite.ids.tag)
             .header("User-Agent", &self.invite.local.user_agent)
     }
 
     /// Answers a request, and remembers the answer in case it is asked for again.
-    fn reply(&mut self, request: &Message, bytes: Bytes, back: Target, out: &mut Vec<Output>) {
-        let branch = request.branch().unwrap_or_default().to_owned();
-        self.last_reply = Some(SentReply { cseq: request.cseq(), branch, bytes: bytes.clone() });
+    pub(in crate::sip::call) fn reply(
+        &mut self,
+        request: &Message,
+        bytes: Bytes,
+        back: Target,
+        out: &mut Vec<Output>,
+    ) {
+        self.last_reply = Some(SentReply::to(request, bytes.clone()));
         self.send(bytes, Hop::Back(back), Purpose::Reply, out);
     }
 }

@@ -3,9 +3,9 @@
 
 use std::time::Instant;
 
-use super::{Call, Message, Output, PeerSide, Purpose, Sending, Stage};
 use crate::sdp::{Agreement, take_answer};
 use crate::sip::authorizer::Tries;
+use crate::sip::call::{Call, Message, Output, PeerSide, Purpose, Sending, Stage};
 use crate::sip::dialog::Dialog;
 use crate::sip::fields::options;
 use crate::sip::stack::Method;
@@ -17,7 +17,7 @@ const MOST_BRANCHES: usize = 16;
 
 /// A branch that rings.
 #[derive(Debug)]
-pub(super) struct Early {
+pub(in crate::sip::call) struct Early {
     pub dialog: Dialog,
     pub peer: PeerSide,
     /// What the last description agreed on.
@@ -43,7 +43,7 @@ struct Prack {
 
 /// What to do with a provisional response.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Provisional {
+pub(in crate::sip::call) enum Provisional {
     /// Tell it.
     New,
     /// It came before, or before its time: nothing is told.
@@ -56,7 +56,7 @@ impl Early {
         Self { dialog, peer, agreement: None, is_settled: false, prack: None }
     }
 
-    pub(super) fn deadline(&self) -> Option<Instant> {
+    pub(in crate::sip::call) fn deadline(&self) -> Option<Instant> {
         let prack = self.prack.as_ref().filter(|prack| !prack.is_answered)?;
         prack.transaction.deadline()
     }
@@ -64,26 +64,26 @@ impl Early {
 
 /// The branches of one INVITE.
 #[derive(Debug, Default)]
-pub(super) struct Branches(Vec<Early>);
+pub(in crate::sip::call) struct Branches(Vec<Early>);
 
 impl Branches {
-    pub(super) fn deadline(&self) -> Option<Instant> {
+    pub(in crate::sip::call) fn deadline(&self) -> Option<Instant> {
         self.0.iter().filter_map(Early::deadline).min()
     }
 
     /// The branch that a request of the peer's is in.
-    pub(super) fn owner_of(&mut self, request: &Message) -> Option<&mut Early> {
+    pub(in crate::sip::call) fn owner_of(&mut self, request: &Message) -> Option<&mut Early> {
         self.0.iter_mut().find(|early| early.dialog.owns(request))
     }
 
     /// The branch that has answered; the rest is over for us.
-    pub(super) fn take(mut self, to_tag: &str) -> Option<Early> {
+    pub(in crate::sip::call) fn take(mut self, to_tag: &str) -> Option<Early> {
         let answered = self.0.iter().position(|early| early.dialog.remote_tag() == to_tag)?;
         Some(self.0.swap_remove(answered))
     }
 
     /// What the branch of this tag agreed on.
-    pub(super) fn agreement_of(&self, to_tag: &str) -> Option<Agreement> {
+    pub(in crate::sip::call) fn agreement_of(&self, to_tag: &str) -> Option<Agreement> {
         self.0.iter().find(|early| early.dialog.remote_tag() == to_tag)?.agreement
     }
 
@@ -95,7 +95,7 @@ impl Branches {
 impl Call {
     /// Takes a provisional response with a To tag: keeps its branch, and acknowledges it if it was
     /// sent reliably. `branches` are those of the INVITE that it answers.
-    pub(super) fn on_early_response(
+    pub(in crate::sip::call) fn on_early_response(
         &mut self,
         branches: &mut Branches,
         response: &Message,
@@ -164,7 +164,7 @@ impl Call {
 
     /// A PRACK that fails, or that nobody answers, ends nothing by itself: whoever sent the response
     /// reliably ends its INVITE then (RFC 3262 §3), and that is what is told.
-    pub(super) fn on_prack_response(
+    pub(in crate::sip::call) fn on_prack_response(
         &mut self,
         response: &Message,
         status: u16,
@@ -213,7 +213,7 @@ impl Call {
     }
 
     /// A PRACK that an answer overtook goes on by itself.
-    pub(super) fn leave_prack(&mut self, early: &mut Early) {
+    pub(in crate::sip::call) fn leave_prack(&mut self, early: &mut Early) {
         if let Some(prack) = early.prack.take()
             && !prack.is_answered
         {
@@ -221,7 +221,7 @@ impl Call {
         }
     }
 
-    pub(super) fn branches_on_time(
+    pub(in crate::sip::call) fn branches_on_time(
         &self,
         branches: &mut Branches,
         now: Instant,

@@ -1,0 +1,62 @@
+//! Calls that a trunk or a phone places to us.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use crate::{Codec, DialogState, LegId, Owner, Peer, PhoneId};
+
+/// Names an INVITE until the platform accepts or refuses it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub struct IncomingId(pub u64);
+
+/// A valid INVITE from a known source. It has been answered with 100.
+///
+/// The platform replies with [`crate::Command::Accept`] or [`crate::Engine::refuse`]. Without a
+/// reply in 10 s, the engine sends 503.
+#[derive(Debug, Clone)]
+pub struct Incoming {
+    /// Its ID.
+    pub id: IncomingId,
+    /// When it arrived.
+    pub at: Instant,
+    /// Who sent it.
+    pub source: Source,
+    /// The Request-URI user, unescaped and without parameters.
+    pub request_user: String,
+    /// The To user.
+    pub to_user: String,
+    /// The From user.
+    pub from_user: String,
+    /// The P-Asserted-Identity user.
+    pub asserted_user: Option<String>,
+    /// The Remote-Party-ID user.
+    pub remote_party_user: Option<String>,
+    /// Whether the caller asked for the number to be withheld.
+    pub is_private: bool,
+    /// The dialog that an answer will confirm. The platform stores it before it answers.
+    pub dialog: DialogState,
+}
+
+/// The authenticated sender of an INVITE.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Source {
+    /// The trunks at the source IP and port, or else all that accept the IP. Never empty.
+    Trunks(Vec<Arc<str>>),
+    /// A phone that passed the digest challenge.
+    Phone(PhoneId),
+}
+
+/// Turns an [`Incoming`] INVITE into a leg.
+#[derive(Debug, Clone)]
+pub struct Accept {
+    /// The INVITE.
+    pub incoming: IncomingId,
+    /// The new leg.
+    pub leg: LegId,
+    /// Returned with every event of the leg.
+    pub owner: Owner,
+    /// The trunk; absent for a phone.
+    pub peer: Option<Peer>,
+    /// The allowed codecs, best first.
+    pub codecs: Vec<Codec>,
+}

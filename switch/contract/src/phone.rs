@@ -1,0 +1,67 @@
+//! Agents' phones: SIP phones, and WebPhones on a WebSocket.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+
+use crate::{LegId, Owner};
+
+/// A phone's SIP identity: `user@account`, or `user.account` in any domain.
+#[derive(Debug, Clone, PartialEq, Eq, Hash, PartialOrd, Ord)]
+pub struct PhoneId {
+    /// The account's sid. It is opaque to the engine.
+    pub account: Arc<str>,
+    /// The agent's number.
+    pub user: Arc<str>,
+}
+
+/// One registered contact of a phone.
+#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+pub struct Binding {
+    /// The Contact URI.
+    pub contact: String,
+    /// Where the REGISTER came from, and where requests go.
+    pub source: SocketAddr,
+    /// `udp`, `tcp`, `tls` or `ws`.
+    pub transport: String,
+    /// [`WebSocket::page`], for a WebPhone.
+    pub page: Option<String>,
+    /// The User-Agent header, at most 128 characters.
+    pub user_agent: String,
+    /// Seconds until it expires.
+    pub expires_s: u32,
+}
+
+/// A call to a registered phone.
+#[derive(Debug, Clone)]
+pub struct DialPhone {
+    /// The leg.
+    pub leg: LegId,
+    /// Returned with every event of the leg.
+    pub owner: Owner,
+    /// The phone.
+    pub phone: PhoneId,
+    /// The WebPhone's page; absent for the most recently registered SIP phone.
+    pub page: Option<String>,
+    /// The From user; empty for an anonymous caller.
+    pub from: String,
+    /// Whether to send `Call-Info: <…>;answer-after=0`.
+    pub auto_answer: bool,
+}
+
+/// A SIP WebSocket (RFC 7118) that the HTTP server has accepted.
+pub struct WebSocket {
+    /// The client's address.
+    pub remote: SocketAddr,
+    /// The only identity that may be used on it.
+    pub phone: PhoneId,
+    /// Tells an agent's browser pages apart.
+    pub page: String,
+    /// Sends one message without blocking. Returns false if the socket is closed or full.
+    pub send: Box<dyn Fn(String) -> bool + Send + Sync>,
+}
+
+/// The engine's end of a [`WebSocket`]. Dropping it reports that the socket has closed.
+pub trait WebSocketInput: Send + Sync {
+    /// Takes one message without blocking. Returns false if the socket should be closed.
+    fn receive(&self, message: &[u8]) -> bool;
+}

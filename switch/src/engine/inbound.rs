@@ -1,0 +1,193 @@
+//! New INVITEs, from their arrival until the platform accepts or refuses them.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Instant;
+
+use parking_lot::Mutex;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
+use yunling_switch_contract::{
+    Accept, IncomingId, MediaFigures, Source, Termination, TerminationKind,
+};
+
+use super::courier::Courier;
+use super::leg::{self, Setup, at};
+use super::registry::LegEnds;
+use super::report::Report;
+use super::{Core, Following, Inbox, Registry};
+use crate::sip::call::{Hop, InviteServer, Output, Status, screen};
+use crate::sip::compose::Composer;
+use crate::sip::stack::{Message, Method, Target};
+
+/// INVITEs of trunks that may wait for a decision or for the ACK of a refusal. More get 503.
+const MAX_FROM_TRUNKS: usize = 2_048;
+/// The same limit for phones, which must not use up the trunks' share.
+const MAX_FROM_PHONES: usize = 512;
+/// Seconds that the platform has to decide.
+const DECISION_S: u32 = 10;
+
+/// The INVITEs that wait for the platform.
+pub(super) struct Inbound {
+    waiting: Mutex<HashMap<IncomingId, oneshot::Sender<Decision>>>,
+    next_id: AtomicU64,
+    trunk_slots: Arc<Semaphore>,
+    phone_slots: Arc<Semaphore>,
+    /// Sends stateless responses, so that they cannot crowd out those of calls.
+    courier: Arc<Courier>,
+}
+
+enum Decision {
+    Accept(Box<Accept>, LegEnds, Report),
+    Refuse(u16),
+}
+
+/// An INVITE that has no leg yet.
+pub(super) struct Pending {
+    pub server: InviteServer,
+    pub inbox: Inbox,
+    pub source: Source,
+    _trace: Option<Following>,
+    _slot: OwnedSemaphorePermit,
+}
+
+impl Inbound {
+    pub(super) fn new(courier: Arc<Courier>) -> Self {
+        Self {
+            waiting: Mutex::default(),
+            next_id: AtomicU64::new(1),
+            trunk_slots: Arc::new(Semaphore::new(MAX_FROM_TRUNKS)),
+            phone_slots: Arc::new(Semaphore::new(MAX_FROM_PHONES)),
+            courier,
+        }
+    }
+
+    pub(super) fn accept(&self, accept: Box<Accept>, ends: LegEnds, report: Report) {
+        if let Err(Decision::Accept(_, _, mut report)) =
+            self.decide(accept.incoming, Decision::Accept(accept, ends, report))
+        {
+            let text = "the INVITE was refused before it was accepted".to_owned();
+            let termination = Termination {
+                text,
+                sip_code: Some(503),
+                ..Termination::new(TerminationKind::Cancelled)
+            };
+            report.ended(termination, MediaFigures::default());
+        }
+    }
+
+    pub(super) fn refuse(&self, id: IncomingId, code: u16) {
+        let code = if (400..700).contains(&code) { code } else { 500 };
+        let _decided_before = self.decide(id, Decision::Refuse(code));
+    }
+
+    fn decide(&self, id: IncomingId, decision: Decision) -> Result<(), Decision> {
+        let waiting = self.waiting.lock().remove(&id);
+        match waiting {
+            Some(waiting) => waiting.send(decision),
+            None => Err(decision),
+        }
+    }
+}
+
+/// Takes a request that belongs to no call, or returns it to be refused.
+///
+/// This runs in the socket's reader, so a CANCEL that follows an INVITE always finds its inbox.
+pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Option<Message> {
+    if request.cseq_method() != Method::Invite || request.tag_of_to().is_some() {
+        return Some(request);
+    }
+    let (trunks, timers): (Vec<_>, Vec<_>) =
+        core.sources.matching(request.source(back).address).into_iter().unzip();
+    // The platform chooses the trunk, so it is enough that one of them could take the call.
+    match timers.into_iter().map(|timer| screen(&request, timer)).reduce(Result::or) {
+        Some(Ok(())) => offer(core, request, back, Source::Trunks(trunks)),
+        Some(Err(status)) => respond(core, &request, back, &status),
+        None => return Some(request),
+    }
+    None
+}
+
+/// Responds without keeping state (RFC 3261 §8.2.7).
+fn respond(core: &Core, request: &Message, back: Target, status: &Status) {
+    let response = Composer::reply(request, status.code, &core.ids.tag_for(request));
+    core.inbound.courier.run_errand(response.headers(&status.headers).bare(), Hop::Back(back));
+}
+
+fn offer(core: &Arc<Core>, invite: Message, back: Target, source: Source) {
+    let slots = match source {
+        Source::Trunks(_) => &core.inbound.trunk_slots,
+        Source::Phone(_) => &core.inbound.phone_slots,
+    };
+    let slot = Arc::clone(slots).try_acquire_owned().ok();
+    let Some(slot) = slot.filter(|_| !core.draining.load(Ordering::Acquire)) else {
+        return respond(core, &invite, back, &Status::new(503));
+    };
+    let inbox = Registry::open_inbox(&core.registry, invite.call_id());
+    let trace = core.tracer.follow_pending(&invite);
+    let (tag, mut out) = (core.ids.tag_for(&invite), Vec::new());
+    let server = InviteServer::start(invite, back, tag, core.timers, &mut out);
+    let pending = Box::new(Pending { server, inbox, source, _trace: trace, _slot: slot });
+    tokio::spawn(pending.run(Arc::clone(core), out, Instant::now()));
+}
+
+impl Pending {
+    async fn run(mut self: Box<Self>, core: Arc<Core>, mut out: Vec<Output>, arrived: Instant) {
+        send(&core, &mut out).await;
+        let id = IncomingId(core.inbound.next_id.fetch_add(1, Ordering::Relaxed));
+        let (sender, mut decided) = oneshot::channel();
+        core.inbound.waiting.lock().insert(id, sender);
+        if !core.sink.incoming(self.server.describe(id, self.source.clone(), arrived)) {
+            core.inbound.refuse(id, 503);
+        }
+        let mut deadline = Some(arrived + core.timers.second * DECISION_S);
+        let decision = loop {
+            tokio::select! {
+                decision = &mut decided => break decision.unwrap_or(Decision::Refuse(503)),
+                () = self.step(&mut out) => send(&core, &mut out).await,
+                () = at(deadline) => {
+                    deadline = None;
+                    core.inbound.refuse(id, 503);
+                }
+            }
+        };
+        match decision {
+            Decision::Accept(accept, ends, report) => {
+                leg::spawn(core, Setup::Accept(accept, self), ends, report)
+            }
+            Decision::Refuse(code) => self.refuse(core, code).await,
+        }
+    }
+
+    /// Sends a failure response until it is acknowledged.
+    pub(super) async fn refuse(mut self: Box<Self>, core: Arc<Core>, code: u16) {
+        let (termination, mut out) = (Termination::new(TerminationKind::Rejected), Vec::new());
+        self.server.refuse(&Status::new(code), termination, Instant::now(), &mut out);
+        while !self.server.is_over() {
+            send(&core, &mut out).await;
+            self.step(&mut out).await;
+        }
+        self.inbox.leave(self.server.remains());
+    }
+
+    /// Handles the next message or timer. Safe to cancel.
+    async fn step(&mut self, out: &mut Vec<Output>) {
+        tokio::select! {
+            Some(letter) = self.inbox.recv() => {
+                let (message, back) = *letter;
+                let is_phone = matches!(self.source, Source::Phone(_));
+                let back = if is_phone { message.source(back) } else { back };
+                self.server.on_message(&message, back, Instant::now(), out);
+            }
+            () = at(self.server.deadline()) => self.server.on_time(Instant::now(), out),
+        }
+    }
+}
+
+async fn send(core: &Core, out: &mut Vec<Output>) {
+    for output in std::mem::take(out) {
+        if let Output::Send(sending) = output {
+            core.courier.send_unawaited(sending.bytes, sending.hop).await;
+        }
+    }
+}

@@ -1,0 +1,6 @@
+//! The established dialog, shared by inbound and outbound calls.
+
+pub(super) mod leaving;
+pub(super) mod refreshing;
+pub(super) mod requests;
+pub(super) mod session_timer;

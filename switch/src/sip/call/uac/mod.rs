@@ -1,0 +1,4 @@
+//! Set-up of an outbound call.
+
+mod early;
+pub(super) mod inviting;

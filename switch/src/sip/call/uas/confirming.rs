@@ -1,0 +1,86 @@
+//! An answered inbound call that needs its ACK: for the answer to a late offer, or before our BYE
+//! (RFC 3261 §15).
+
+use std::time::Instant;
+
+use yunling_switch_contract::{Termination, TerminationKind};
+
+use crate::sdp::{Unusable, take_answer};
+use crate::sip::call::{AwaitedAck, Call, Clock, Output, PeerSide, Stage};
+use crate::sip::dialog::Dialog;
+use crate::sip::fields::reason::INCOMPATIBLE;
+use crate::sip::stack::Message;
+
+#[derive(Debug)]
+pub(in crate::sip::call) struct Confirming {
+    pub dialog: Dialog,
+    pub peer: PeerSide,
+    pub clock: Option<Clock>,
+    pub bye: Option<DeferredBye>,
+}
+
+/// A BYE that waits for the ACK.
+#[derive(Debug)]
+pub(in crate::sip::call) struct DeferredBye {
+    pub termination: Termination,
+    pub reason: Option<&'static str>,
+    pub report_at: Instant,
+}
+
+impl Confirming {
+    pub(in crate::sip::call) fn deadline(&self, reported: bool) -> Option<Instant> {
+        let report = self.bye.as_ref().filter(|_| !reported).map(|bye| bye.report_at);
+        self.peer.awaited_ack.iter().map(AwaitedAck::deadline).chain(report).min()
+    }
+}
+
+impl Call {
+    pub(in crate::sip::call) fn on_first_ack(
+        &mut self,
+        ack: &Message,
+        now: Instant,
+        out: &mut Vec<Output>,
+    ) {
+        let is_awaited = |peer: &PeerSide| {
+            peer.awaited_ack.as_ref().is_some_and(|awaited| awaited.cseq == ack.cseq())
+        };
+        let Confirming { dialog, mut peer, clock, bye } =
+            match std::mem::replace(&mut self.stage, Stage::Over) {
+                Stage::Confirming(confirming) if is_awaited(&confirming.peer) => confirming,
+                stage => {
+                    self.stage = stage;
+                    return;
+                }
+            };
+        peer.awaited_ack = None;
+        if let Some(bye) = bye {
+            return self.leave(dialog, peer, bye.termination, bye.reason, now, out);
+        }
+        match ack.sdp().ok_or(Unusable::Missing).and_then(|sdp| take_answer(sdp, &self.session)) {
+            Ok(agreement) => self.establish(dialog, peer, agreement, clock, out),
+            Err(why) => {
+                let termination = Termination {
+                    text: why.to_string(),
+                    ..Termination::new(TerminationKind::NoCommonMedia)
+                };
+                self.leave(dialog, peer, termination, Some(INCOMPATIBLE), now, out);
+            }
+        }
+    }
+
+    pub(in crate::sip::call) fn confirming_on_time(
+        &mut self,
+        mut confirming: Confirming,
+        now: Instant,
+        out: &mut Vec<Output>,
+    ) {
+        if let Some(bye) = confirming.bye.as_ref().filter(|bye| bye.report_at <= now) {
+            self.end(bye.termination.clone(), out);
+        }
+        if self.resend_answer(&mut confirming.peer, now, out) {
+            self.stage = Stage::Confirming(confirming);
+        } else {
+            self.leave_unacknowledged(confirming.dialog, confirming.peer, now, out);
+        }
+    }
+}

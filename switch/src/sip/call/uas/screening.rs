@@ -1,0 +1,99 @@
+//! Checks a new INVITE and reads the caller's identity (RFC 3261 §8.2).
+
+use std::net::SocketAddr;
+use std::time::Instant;
+
+use yunling_switch_contract::{Codec, Incoming, IncomingId, SessionTimer, Source};
+
+use super::transaction::InviteServer;
+use crate::sdp::{Session, Unusable, take_offer};
+use crate::sip::call::established::requests::KNOWN_OPTIONS;
+use crate::sip::call::established::session_timer::{self, Answer, Terms};
+use crate::sip::fields::uri::user_of;
+use crate::sip::fields::{NameAddr, options};
+use crate::sip::stack::Message;
+
+/// A final response, before it is addressed to a request.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Status {
+    pub code: u16,
+    pub headers: Vec<(&'static str, String)>,
+}
+
+impl Status {
+    pub(crate) fn new(code: u16) -> Self {
+        Self { code, headers: Vec::new() }
+    }
+
+    #[must_use]
+    pub(crate) fn with(mut self, name: &'static str, value: impl ToString) -> Self {
+        self.headers.push((name, value.to_string()));
+        self
+    }
+
+    /// Adds a Warning that names the cause.
+    #[must_use]
+    pub(crate) fn because(self, cause: impl std::fmt::Display) -> Self {
+        self.with("Warning", format_args!("399 yunling \"{cause}\""))
+    }
+}
+
+impl From<Unusable> for Status {
+    fn from(why: Unusable) -> Self {
+        Self::new(488).because(why)
+    }
+}
+
+/// Refuses an INVITE that no leg could take, before the platform sees it.
+pub(crate) fn screen(invite: &Message, timer: SessionTimer) -> Result<(), Status> {
+    if invite.header("Max-Forwards").is_some_and(|hops| hops.parse() == Ok(0u32)) {
+        return Err(Status::new(483));
+    }
+    if let Some(unknown) = options::unknown(invite.headers("Require"), &KNOWN_OPTIONS) {
+        return Err(Status::new(420).with("Unsupported", unknown));
+    }
+    match invite.sdp() {
+        Some(offer) => {
+            let unbound = SocketAddr::from(([0; 4], 0));
+            take_offer(offer, &mut Session::new(0, unbound, vec![Codec::Pcma, Codec::Pcmu]))?;
+        }
+        None if invite.body().is_empty() => {}
+        None => return Err(Status::new(415).with("Accept", "application/sdp")),
+    }
+    match session_timer::answer(Terms::of(timer).as_ref(), None, invite) {
+        Answer::Take { .. } => Ok(()),
+        Answer::TooSmall(min_s) => Err(Status::new(422).with("Min-SE", min_s)),
+        Answer::NoTimer => Err(Status::new(420).with("Unsupported", options::TIMER)),
+    }
+}
+
+impl InviteServer {
+    /// The INVITE as the platform sees it.
+    pub(crate) fn describe(&self, id: IncomingId, source: Source, at: Instant) -> Incoming {
+        let invite = self.request();
+        let user = |header| invite.uri_of(header).map(user_of).filter(|user| !user.is_empty());
+        let from_user = user("From").unwrap_or_default();
+        let hides = |value: &str| {
+            ["id", "user", "header", "full", "uri"]
+                .iter()
+                .any(|kind| value.trim().eq_ignore_ascii_case(kind))
+        };
+        let party = invite.header("Remote-Party-ID").and_then(NameAddr::parse);
+        let mut privacy =
+            invite.headers("Privacy").chain(party.and_then(|party| party.param("privacy")));
+        let is_private = from_user.eq_ignore_ascii_case("anonymous")
+            || privacy.any(|value| value.split([';', ',']).any(hides));
+        Incoming {
+            id,
+            at,
+            source,
+            request_user: user_of(&invite.request_uri()),
+            to_user: user("To").unwrap_or_default(),
+            from_user,
+            asserted_user: user("P-Asserted-Identity"),
+            remote_party_user: user("Remote-Party-ID"),
+            is_private,
+            dialog: self.dialog(),
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! Finds the trunks that an inbound call may come from, by its source address.
+
+use std::net::{IpAddr, SocketAddr};
+use std::sync::Arc;
+
+use futures_util::future::join_all;
+use ipnet::IpNet;
+use parking_lot::RwLock;
+use tokio::sync::Notify;
+use yunling_switch_contract::{SessionTimer, TrunkPlan};
+
+use crate::sip::stack::Stack;
+use crate::sip::timers::Timers;
+use crate::supervision::Vitals;
+
+/// Seconds between look-ups. The resolver caches answers for their TTL.
+const REFRESH_S: u32 = 5;
+
+/// The addresses of all trunks. Names are resolved in advance, so an INVITE never waits for DNS.
+pub(crate) struct Sources {
+    stack: Arc<Stack>,
+    entries: RwLock<Vec<Entry>>,
+    changed: Notify,
+}
+
+struct Entry {
+    plan: TrunkPlan,
+    servers: Vec<(IpAddr, u16)>,
+}
+
+impl Entry {
+    fn networks(&self) -> impl Iterator<Item = IpNet> {
+        let listed =
+            self.plan.accept_from.iter().filter_map(|(ip, bits)| IpNet::new(*ip, *bits).ok());
+        self.servers.iter().map(|(ip, _)| IpNet::from(*ip)).chain(listed)
+    }
+}
+
+impl Sources {
+    /// Starts the task that keeps names resolved until the sockets close.
+    pub(crate) fn start(stack: Arc<Stack>, timers: Timers, vitals: &Vitals) -> Arc<Self> {
+        let sources = Arc::new(Self { stack, entries: RwLock::default(), changed: Notify::new() });
+        let shared = Arc::clone(&sources);
+        vitals.keep_up("resolution of trunk addresses", move || {
+            let sources = Arc::clone(&shared);
+            async move {
+                while sources.stack.while_open(sources.refresh(timers)).await.is_some() {}
+                Ok(())
+            }
+        });
+        sources
+    }
+
+    /// Replaces the trunks. Literal addresses and `accept_from` apply at once.
+    pub(crate) fn set(&self, plans: &[TrunkPlan]) {
+        let mut entries = self.entries.write();
+        let entry = |plan: &TrunkPlan| {
+            let previous =
+                || Some(entries.iter().find(|old| old.plan.peer == plan.peer)?.servers.clone());
+            let servers = self.stack.located(&plan.peer).or_else(previous).unwrap_or_default();
+            Entry { plan: plan.clone(), servers }
+        };
+        *entries = plans.iter().map(entry).collect();
+        self.trust(&entries);
+        self.changed.notify_one();
+    }
+
+    /// The trunks at this IP and port, or else all that accept the IP.
+    pub(crate) fn matching(&self, source: SocketAddr) -> Vec<(Arc<str>, SessionTimer)> {
+        let (entries, ip) = (self.entries.read(), source.ip().to_canonical());
+        let is_exact = |entry: &Entry| entry.servers.contains(&(ip, source.port()));
+        let has_exact = entries.iter().any(is_exact);
+        entries
+            .iter()
+            .filter(|entry| {
+                if has_exact {
+                    is_exact(entry)
+                } else {
+                    entry.networks().any(|network| network.contains(&ip))
+                }
+            })
+            .map(|entry| (Arc::clone(&entry.plan.name), entry.plan.peer.session_timer))
+            .collect()
+    }
+
+    async fn refresh(&self, timers: Timers) {
+        let _elapsed =
+            tokio::time::timeout(timers.second * REFRESH_S, self.changed.notified()).await;
+        let peers: Vec<_> =
+            self.entries.read().iter().map(|entry| entry.plan.peer.clone()).collect();
+        join_all(peers.iter().enumerate().map(|(index, peer)| async move {
+            let servers = self.stack.locate(peer).await;
+            let mut entries = self.entries.write();
+            if let Some(entry) = entries.get_mut(index).filter(|entry| entry.plan.peer == *peer) {
+                entry.servers = servers;
+            }
+        }))
+        .await;
+        self.trust(&self.entries.read());
+    }
+
+    fn trust(&self, entries: &[Entry]) {
+        self.stack.trust(&entries.iter().flat_map(Entry::networks).collect::<Vec<_>>());
+    }
+}

@@ -1,0 +1,158 @@
+//! A scripted user agent that sends requests to the engine.
+
+use std::io::{Read, Write};
+use std::net::{SocketAddr, TcpStream, UdpSocket};
+use std::sync::atomic::{AtomicU32, Ordering};
+
+use super::hand::{Hand, PATIENCE};
+use super::rig::Rig;
+use super::stream_hand::length_of_first;
+
+pub(crate) trait Wire: Read + Write + Send {}
+impl<T: Read + Write + Send> Wire for T {}
+
+struct Datagrams(UdpSocket);
+
+impl Read for Datagrams {
+    fn read(&mut self, buffer: &mut [u8]) -> std::io::Result<usize> {
+        loop {
+            match self.0.recv(buffer) {
+                // The engine was restarting.
+                Err(error) if error.kind() == std::io::ErrorKind::ConnectionRefused => {}
+                read => return read,
+            }
+        }
+    }
+}
+
+impl Write for Datagrams {
+    fn write(&mut self, bytes: &[u8]) -> std::io::Result<usize> {
+        self.0.send(bytes)
+    }
+    fn flush(&mut self) -> std::io::Result<()> {
+        Ok(())
+    }
+}
+
+pub(crate) struct UserAgent {
+    pub wire: Box<dyn Wire>,
+    unread: String,
+    /// The address in Via and Contact.
+    pub address: SocketAddr,
+    pub from: String,
+    pub to: String,
+    pub call_id: String,
+}
+
+pub(crate) const URI: &str = "sip:%2B861080001001;npdi@127.0.0.1";
+
+impl UserAgent {
+    pub(crate) fn over(wire: impl Wire + 'static, address: SocketAddr) -> Self {
+        let from = "<sip:13800138000@127.0.0.1>;tag=hand".into();
+        let mut agent = Self {
+            wire: Box::new(wire),
+            unread: String::new(),
+            address,
+            from,
+            to: String::new(),
+            call_id: String::new(),
+        };
+        agent.new_call();
+        agent
+    }
+
+    pub(crate) fn udp(rig: &Rig, ip: &str) -> Self {
+        let socket = UdpSocket::bind((ip, 0)).unwrap();
+        socket.connect(rig.udp()).unwrap();
+        socket.set_read_timeout(Some(PATIENCE)).unwrap();
+        let address = socket.local_addr().unwrap();
+        Self::over(Datagrams(socket), address)
+    }
+
+    pub(crate) fn tcp(rig: &Rig) -> Self {
+        let stream = TcpStream::connect(rig.switch.addresses()[1].1).unwrap();
+        stream.set_read_timeout(Some(PATIENCE)).unwrap();
+        Self::over(stream, unused_address())
+    }
+
+    pub(crate) fn new_call(&mut self) {
+        static CALLS: AtomicU32 = AtomicU32::new(0);
+        self.call_id = format!("call-{}", CALLS.fetch_add(1, Ordering::Relaxed));
+        self.to = "<sip:01080001001@127.0.0.1>".into();
+    }
+
+    pub(crate) fn write(&mut self, text: &str) {
+        self.wire.write_all(text.as_bytes()).unwrap();
+    }
+
+    /// Sends a request. Requests with the same CSeq share a branch.
+    pub(crate) fn send(&mut self, method: &str, cseq: u32, headers: &str, sdp: &str) {
+        let Self { address, from, to, call_id, .. } = &self;
+        let text = format!(
+            "{method} {URI} SIP/2.0\r\nVia: SIP/2.0/UDP {address};branch=z9hG4bK{call_id}-{cseq}\r\n\
+             From: {from}\r\nTo: {to}\r\nCall-ID: {call_id}\r\nCSeq: {cseq} {method}\r\n\
+             Contact: <sip:ua@{address}>\r\n{headers}Content-Length: {}\r\n\r\n{sdp}",
+            sdp.len()
+        );
+        self.write(&text);
+    }
+
+    /// The next message that starts with `start`.
+    #[track_caller]
+    pub(crate) fn recv(&mut self, start: &str) -> String {
+        let mut skipped = Vec::new();
+        loop {
+            self.unread = self.unread.trim_start().to_owned();
+            if let Some(length) = length_of_first(&self.unread) {
+                let message: String = self.unread.drain(..length).collect();
+                if message.starts_with(start) {
+                    return message;
+                }
+                skipped.push(message);
+                continue;
+            }
+            let mut buffer = [0; 8_000];
+            let length = self.wire.read(&mut buffer).unwrap_or(0);
+            assert!(length > 0, "{start} did not come, only {skipped:#?}");
+            self.unread += std::str::from_utf8(&buffer[..length]).unwrap();
+        }
+    }
+
+    /// The next response with this status and CSeq. It joins the dialog that the response creates.
+    #[track_caller]
+    pub(crate) fn expect(&mut self, status: u16, cseq: &str) -> String {
+        loop {
+            let response = self.recv(&format!("SIP/2.0 {status} "));
+            if header(&response, "CSeq") == cseq && header(&response, "Call-ID") == self.call_id {
+                if status < 300 && cseq.ends_with("INVITE") {
+                    self.to = header(&response, "To").into();
+                }
+                return response;
+            }
+        }
+    }
+
+    pub(crate) fn respond(&mut self, request: &str, line: &str, sdp: &str) {
+        let length = format!("\r\nContent-Length: {}\r\n\r\n", sdp.len());
+        self.write(&Hand::new().response(request, line, sdp).replacen("\r\n\r\n", &length, 1));
+    }
+
+    /// Answers the next request of this method with 200.
+    #[track_caller]
+    pub(crate) fn confirm(&mut self, method: &str) -> String {
+        let request = self.recv(method);
+        self.respond(&request, "200 OK", "");
+        request
+    }
+}
+
+/// An address where nothing listens, like a private one behind a NAT.
+pub(crate) fn unused_address() -> SocketAddr {
+    ([127, 0, 0, 1], super::carrier::free_port()).into()
+}
+
+#[track_caller]
+pub(crate) fn header<'a>(message: &'a str, name: &str) -> &'a str {
+    let value = message.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "));
+    value.unwrap_or_else(|| panic!("no {name} in {message}"))
+}
