@@ -1,4 +1,4 @@
-//! The dialog as the called side sees it (RFC 3261 §12.1.1): who we are to each other, and the
+//! The dialog as the handset sees it (RFC 3261 §12.1): who we are to each other, and the
 //! requests that the handset sends within it.
 
 use crate::address;
@@ -8,9 +8,9 @@ use crate::message::Message;
 #[derive(Debug, Clone)]
 pub(crate) struct Dialog {
     call_id: String,
-    /// To of the INVITE with our tag: From of our requests.
+    /// From of our requests, with our tag.
     local: String,
-    /// From of the INVITE: To of our requests.
+    /// To of our requests.
     remote: String,
     remote_target: String,
     routes: Vec<String>,
@@ -38,14 +38,33 @@ impl Dialog {
             local: format!("{to};tag={tag}"),
             remote: remote.to_owned(),
             remote_target: address::uri(target).to_owned(),
-            // A UAS keeps the order of Record-Route (§12.1.1); several may share a line.
-            routes: invite
-                .all("Record-Route")
-                .flat_map(|line| line.split(','))
-                .map(|route| route.trim().to_owned())
-                .collect(),
+            // A UAS keeps the order of Record-Route (§12.1.1).
+            routes: record_route(invite),
             contact: format!("<{contact}>"),
             next_cseq: 1,
+        }
+    }
+
+    /// For a first request of ours to `target`; `from` includes our tag.
+    pub(crate) fn originate(call_id: &str, from: &str, target: &str, contact: &str) -> Self {
+        Self {
+            call_id: call_id.to_owned(),
+            local: from.to_owned(),
+            remote: format!("<{target}>"),
+            remote_target: target.to_owned(),
+            routes: Vec::new(),
+            contact: format!("<{contact}>"),
+            next_cseq: 1,
+        }
+    }
+
+    /// Takes the peer's tag from a final response, and target and routes from a 2xx (§12.1.2).
+    pub(crate) fn confirm(&mut self, response: &Message) {
+        self.remote = response.header("To").unwrap_or_default().to_owned();
+        if response.code() < 300 {
+            self.refresh_target(response);
+            self.routes = record_route(response);
+            self.routes.reverse();
         }
     }
 
@@ -77,7 +96,8 @@ impl Dialog {
         self.numbered("ACK", cseq, via)
     }
 
-    fn numbered(&self, method: &str, cseq: u32, via: &Via) -> Message {
+    /// A request with a given sequence number.
+    pub(crate) fn numbered(&self, method: &str, cseq: u32, via: &Via) -> Message {
         let mut request = Message::request(method, &self.remote_target);
         let Via { transport, sent_by, branch } = via;
         request.push("Via", &format!("SIP/2.0/{transport} {sent_by};branch={branch};rport"));
@@ -89,9 +109,17 @@ impl Dialog {
         request.push("To", &self.remote);
         request.push("Call-ID", &self.call_id);
         request.push("CSeq", &format!("{cseq} {method}"));
-        request.push("Contact", &self.contact);
+        if !matches!(method, "CANCEL" | "MESSAGE") {
+            request.push("Contact", &self.contact);
+        }
         request
     }
+}
+
+/// Several routes may share a line.
+fn record_route(message: &Message) -> Vec<String> {
+    let routes = message.all("Record-Route").flat_map(|line| line.split(','));
+    routes.map(|route| route.trim().to_owned()).collect()
 }
 
 #[cfg(test)]

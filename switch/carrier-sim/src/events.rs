@@ -26,6 +26,8 @@ const QUEUE: usize = 20_000;
 pub(crate) struct Who {
     /// Call-ID.
     pub(crate) call: String,
+    /// The simulated party's number: the callee of a received call, the caller of a placed one.
+    pub(crate) handset: String,
     /// User part of the Request-URI: the number that was called.
     pub(crate) to: String,
     /// User part of From.
@@ -42,15 +44,21 @@ pub(crate) enum What {
     Ready { listen: SocketAddr },
     /// A first INVITE came.
     Invite { uri: String, transport: &'static str, source: SocketAddr },
+    /// The handset placed a call.
+    InviteSent { uri: String },
+    /// The handset cancelled the call that it placed.
+    CancelSent,
+    /// Its CANCEL was answered.
+    CancelAnswered { code: u16 },
     /// The same INVITE came again.
     InviteRepeated,
     /// An INVITE (or its CANCEL) that this number never replies to.
     Ignored { method: String },
-    /// 180 or 183 was sent.
+    /// 180 or 183 was sent, or received in a placed call.
     Ringing { code: u16, early_media: bool },
-    /// A final response other than 2xx was sent.
+    /// A final response other than 2xx was sent, or received in a placed call.
     Refused { code: u16, why: String },
-    /// 200 was sent.
+    /// 200 was sent, or received in a placed call.
     Answered {
         codec: &'static str,
         telephone_event: bool,
@@ -62,11 +70,11 @@ pub(crate) enum What {
     Acked { code: u16, after_ms: u64 },
     /// The handset pressed a key.
     Key { key: char, by: &'static str },
-    /// The caller pressed a key.
+    /// The peer pressed a key.
     KeyHeard { key: String, by: &'static str },
     /// CANCEL came; late ones find an answered or ended call.
     Cancel { in_time: bool, reason: Option<String> },
-    /// The caller's BYE came.
+    /// The peer's BYE came.
     ByeReceived { reason: Option<String> },
     /// The handset sent BYE.
     ByeSent { why: &'static str },
@@ -196,6 +204,7 @@ mod tests {
         let mut events = Events::open(Some(&path), clock).unwrap();
         let who = Who {
             call: "c@h".into(),
+            handset: "13800138001".into(),
             to: "13800138001".into(),
             from: "010".into(),
             identity: None,
@@ -210,7 +219,7 @@ mod tests {
         assert_eq!(
             lines,
             [
-                serde_json::json!({"at_us": at_us, "kind": "key", "key": "1", "by": "rfc4733", "call": "c@h", "to": "13800138001", "from": "010", "identity": null}),
+                serde_json::json!({"at_us": at_us, "kind": "key", "key": "1", "by": "rfc4733", "call": "c@h", "handset": "13800138001", "to": "13800138001", "from": "010", "identity": null}),
                 serde_json::json!({"at_us": at_us, "kind": "invite_repeated"}),
             ]
         );

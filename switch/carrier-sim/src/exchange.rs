@@ -15,8 +15,12 @@ use crate::orders::Order;
 use crate::transaction::{Answered, TransactionKey};
 use crate::wire::{Inbound, Route};
 
-/// Call-ID and the caller's tag.
-type CallKey = (String, String);
+/// Call-ID and the caller's tag, by direction: a call to our own address has one of each.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+enum CallKey {
+    Received((String, String)),
+    Placed((String, String)),
+}
 
 /// All calls.
 pub(crate) struct Exchange {
@@ -58,9 +62,9 @@ impl Exchange {
         };
         match message.start.clone() {
             Start::Response { .. } => {
-                let key = key_by(&message, "To");
+                let key = self.key_of(&message);
                 if let Some(call) = self.calls.get_mut(&key) {
-                    call.answered_by_caller(&mut self.network, now, &message);
+                    call.take_response(&mut self.network, now, &message);
                 }
             }
             Start::Request { method, uri } => {
@@ -68,7 +72,7 @@ impl Exchange {
                 match method.as_str() {
                     "INVITE" => self.invite(now, message, &uri, route, source),
                     "ACK" => {
-                        if let Some(call) = self.calls.get_mut(&key_by(&message, "From")) {
+                        if let Some(call) = self.calls.get_mut(&self.key_of(&message)) {
                             call.acked(&mut self.network, now, &message);
                         }
                     }
@@ -109,7 +113,7 @@ impl Exchange {
         source: SocketAddr,
     ) {
         let transaction = TransactionKey::of(&invite, "INVITE");
-        let key = key_by(&invite, "From");
+        let key = self.key_of(&invite);
         let in_dialog = invite.header("To").and_then(address::tag).is_some();
         if let Some(call) = self.invites.get(&transaction).and_then(|key| self.calls.get_mut(key)) {
             call.invited_again(&mut self.network, now);
@@ -178,26 +182,59 @@ impl Exchange {
     fn told(&mut self, now: Instant, request: &Message) -> Message {
         let (network, calls) = (&mut self.network, &mut self.calls);
         let reply = |code, phrase: &str| Message::reply(request, code, phrase, Some("none"));
-        let order = match serde_json::from_slice::<Order>(&request.body) {
-            Ok(order) => order,
-            Err(error) => {
-                let mut reply = reply(400, "Bad Request");
-                reply.push("Warning", &format!("399 carrier-sim \"{error}\""));
-                return reply;
-            }
+        let refusal = |code, phrase: &str, error: &str| {
+            let mut reply = reply(code, phrase);
+            reply.push("Warning", &format!("399 carrier-sim {error:?}"));
+            reply
+        };
+        let status = |call: &mut Call| {
+            let mut reply = reply(200, "OK");
+            let body = serde_json::to_vec(&call.status(now)).unwrap_or_default();
+            reply.set_body("application/json", body);
+            reply
         };
         let number = request.uri().map(address::user).unwrap_or_default();
-        if let Order::Behave(behaviour) = order {
-            network.behaviours.insert(number.to_owned(), behaviour);
-            return reply(200, "OK");
-        }
-        let live = calls.values_mut().filter(|call| call.number() == number && !call.has_ended());
-        match live.max_by_key(|call| call.arrived()) {
-            None => reply(404, "Not Found"),
-            Some(call) => match call.told(network, now, &order) {
-                Ok(()) => reply(200, "OK"),
-                Err(why) => reply(480, why),
+        let order = serde_json::from_slice::<Order>(&request.body)
+            .map_err(|error| error.to_string())
+            .and_then(|order| order.validate(number).map(|()| order));
+        match order {
+            Err(error) => refusal(400, "Bad Request", &error),
+            Ok(Order::Behave(behaviour)) => {
+                network.behaviours.insert(number.to_owned(), behaviour);
+                reply(200, "OK")
+            }
+            Ok(Order::Dial(dial)) => match Call::place(network, now, number, &dial) {
+                Ok(call) => {
+                    let key = CallKey::Placed(key_by(call.invite(), "From"));
+                    status(calls.entry(key).or_insert(call))
+                }
+                Err(error) => refusal(503, "Service Unavailable", &format!("no RTP port: {error}")),
             },
+            Ok(order) => {
+                let own = calls.values_mut().filter(|call| call.number() == number);
+                match own.max_by_key(|call| (!call.has_ended(), call.arrived())) {
+                    Some(call) if order == Order::Status => status(call),
+                    Some(call) if !call.has_ended() => match call.told(network, now, &order) {
+                        Ok(()) => reply(200, "OK"),
+                        Err(why) => reply(480, why),
+                    },
+                    _ => reply(404, "Not Found"),
+                }
+            }
+        }
+    }
+
+    /// The call that a message from the wire belongs to.
+    fn key_of(&self, message: &Message) -> CallKey {
+        let (ours, theirs) = match message.start {
+            Start::Request { .. } => ("To", "From"),
+            Start::Response { .. } => ("From", "To"),
+        };
+        let placed = CallKey::Placed(key_by(message, ours));
+        if self.calls.contains_key(&placed) {
+            placed
+        } else {
+            CallKey::Received(key_by(message, theirs))
         }
     }
 
@@ -208,15 +245,13 @@ impl Exchange {
         request: &Message,
         source: SocketAddr,
     ) -> Option<Message> {
+        let key = self.key_of(request);
         let network = &mut self.network;
         let unknown =
             || Message::reply(request, 481, "Call/Transaction Does Not Exist", Some("none"));
         let ok = || Message::reply(request, 200, "OK", Some("none"));
         let in_dialog = request.header("To").and_then(address::tag).is_some();
-        let call = self
-            .calls
-            .get_mut(&key_by(request, "From"))
-            .filter(|call| in_dialog && !call.has_ended());
+        let call = self.calls.get_mut(&key).filter(|call| in_dialog && !call.has_ended());
         Some(match (request.method(), call) {
             ("BYE", Some(call)) => {
                 call.bye(network, now, request);
@@ -273,8 +308,8 @@ impl Exchange {
     }
 }
 
-/// The call of a message: the caller's tag stands in From of its requests, in To of ours.
-fn key_by(message: &Message, header: &str) -> CallKey {
+/// Call-ID and the tag of one header.
+fn key_by(message: &Message, header: &str) -> (String, String) {
     let tag = message.header(header).and_then(address::tag).unwrap_or_default();
     (message.call_id().to_owned(), tag.to_owned())
 }

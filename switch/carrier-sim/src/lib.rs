@@ -30,16 +30,23 @@
 //! `{"press":"5"}`, `"mute"`, `"hold"`…). The answer is 200 once it is done, 480 where it cannot be
 //! done now, 404 where the number is in no call, 400 for what is no order.
 //!
+//! A number also places calls, over UDP from the listening socket:
+//! `{"dial":{"address":"127.0.0.1:5060","to":"4008001234","keys":"1,,2#"}}` ([`Dial`]). Later orders
+//! go to the calling number, which events carry as `handset`. `dial` and `"status"` are answered with
+//! a [`CallStatus`] in JSON. [`Client`] sends orders from Rust.
+//!
 //! It shares no SIP, RTP or G.711 code with the call engine, on purpose: a fake network built on
 //! the engine's stack would share its faults and find none of them. It must also misbehave (stay
 //! silent, lose packets, hang up at bad moments) in ways that a correct stack forbids. For the same
 //! reason its parser takes nearly anything, while what it writes follows the RFCs.
 //!
 //! Not spoken: TLS, IPv6 names, reliable provisional responses (an INVITE that requires any
-//! extension gets 420), INVITEs without an offer (488), digest challenges but for REGISTER, RTCP.
+//! extension gets 420), received INVITEs without an offer (488), forking, digest challenges
+//! but for REGISTER, RTCP.
 
 mod address;
 mod call;
+mod client;
 mod clock;
 mod dialog;
 mod dice;
@@ -59,9 +66,11 @@ mod orders;
 mod ports;
 mod registrar;
 mod rtp;
+mod script;
 mod sdp;
 mod sounds;
 mod spacing;
+mod status;
 mod track;
 mod transaction;
 mod voice;
@@ -76,8 +85,11 @@ use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::{MissedTickBehavior, interval};
 
+pub use client::{Client, OrderError};
 pub use g711::Law;
 pub use options::{Keys, Options};
+pub use orders::Dial;
+pub use status::{CallState, CallStatus};
 
 use clock::Clock;
 use events::{Events, What};

@@ -122,7 +122,7 @@ impl Mouth {
 const EVENTS: &str = "0123456789*#ABCD";
 
 /// The event code of a key (RFC 4733 §3.2).
-fn event_of(key: char) -> Option<u8> {
+pub(crate) fn event_of(key: char) -> Option<u8> {
     EVENTS.find(key.to_ascii_uppercase()).and_then(|at| u8::try_from(at).ok())
 }
 

@@ -1,9 +1,12 @@
 //! What somebody may tell the person at a telephone: the JSON body of a MESSAGE (RFC 3428) to the
 //! number, as `"answer"`, `{"press":"5"}` or `{"behave":{"voice_hz":600}}`.
 
+use std::net::SocketAddr;
+
 use serde::{Deserialize, Serialize};
 
 use crate::g711::Law;
+use crate::script::Script;
 
 /// One order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -11,6 +14,12 @@ use crate::g711::Law;
 pub(crate) enum Order {
     /// How the number behaves in all calls from the next one on.
     Behave(Behaviour),
+    /// Place a call from this number.
+    Dial(Dial),
+    /// Report the state of the number's latest call.
+    Status,
+    /// Queue a key script such as `1,,2#`.
+    Keys(String),
     /// Pick up.
     Answer,
     /// Refuse, with a Reason header (RFC 3326) if one is given.
@@ -21,7 +30,7 @@ pub(crate) enum Order {
         #[serde(default)]
         reason: Option<String>,
     },
-    /// Hang up.
+    /// Hang up, or cancel a placed call that is not answered yet.
     HangUp,
     /// Press a key.
     Press(char),
@@ -33,6 +42,84 @@ pub(crate) enum Order {
     Hold,
     /// Take it back.
     Retrieve,
+}
+
+impl Order {
+    /// Checks an order to `number`; the error names the field and the cause.
+    pub(crate) fn validate(&self, number: &str) -> Result<(), String> {
+        match self {
+            Self::Dial(dial) => {
+                validate_number("number", number)?;
+                validate_number("to", &dial.to)?;
+                Script::validate(&dial.keys)
+            }
+            Self::Keys(keys) => Script::validate(keys),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Numbers go into SIP URIs unescaped.
+pub(crate) fn validate_number(field: &str, number: &str) -> Result<(), String> {
+    let allowed = |c: char| c.is_ascii_alphanumeric() || "+-_.*".contains(c);
+    if (1..=64).contains(&number.len()) && number.chars().all(allowed) {
+        return Ok(());
+    }
+    Err(format!("{field}: expected 1 to 64 digits, letters or + - _ . *"))
+}
+
+/// A call to place. Tone and codec default to the calling number's `behave` order, if it had one.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Dial {
+    /// Where to send the INVITE, over UDP.
+    pub address: SocketAddr,
+    /// The called number.
+    pub to: String,
+    /// Call anonymously (RFC 3323): the calling number appears nowhere in the INVITE.
+    #[serde(default)]
+    pub withheld: bool,
+    /// Send the INVITE without SDP, and the answer in the ACK.
+    #[serde(default)]
+    pub late_offer: bool,
+    /// Keys to press from the answer on, 250 ms apart; a comma adds a pause of 1 s.
+    #[serde(default)]
+    pub keys: String,
+    /// Hang up this long after the INVITE, with CANCEL if the call is not answered by then.
+    pub hang_up_after_ms: Option<u64>,
+    /// The tone to send after the answer, instead of quiet room noise.
+    pub voice_hz: Option<u16>,
+    /// Switch the tone on and off at this interval.
+    pub beat_ms: Option<u16>,
+    /// The only codec to use.
+    pub codec: Option<Law>,
+}
+
+impl Dial {
+    /// A call to the number `to` at `address`, with every option off.
+    pub fn new(address: SocketAddr, to: impl Into<String>) -> Self {
+        Self {
+            address,
+            to: to.into(),
+            withheld: false,
+            late_offer: false,
+            keys: String::new(),
+            hang_up_after_ms: None,
+            voice_hz: None,
+            beat_ms: None,
+            codec: None,
+        }
+    }
+
+    pub(crate) fn behaviour(&self, defaults: Option<Behaviour>) -> Behaviour {
+        let defaults = defaults.unwrap_or_default();
+        Behaviour {
+            voice_hz: self.voice_hz.or(defaults.voice_hz),
+            beat_ms: self.beat_ms.or(defaults.beat_ms),
+            codec: self.codec.or(defaults.codec),
+            ..defaults
+        }
+    }
 }
 
 /// A number's behaviour, instead of what its last digits say.

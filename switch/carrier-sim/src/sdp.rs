@@ -1,4 +1,4 @@
-//! Reads an offer and writes the answer (RFC 8866, RFC 3264): one G.711 stream, telephone-event.
+//! Reads and writes offers and answers (RFC 8866, RFC 3264): one G.711 stream, telephone-event.
 
 use std::fmt::Write as _;
 use std::net::{IpAddr, SocketAddr};
@@ -136,11 +136,7 @@ impl Agreed {
 
     /// The answer, with our `local` address and a session `version` that rises with each answer.
     pub(crate) fn answer(&self, local: SocketAddr, version: u32) -> Vec<u8> {
-        let family = if local.is_ipv4() { "IP4" } else { "IP6" };
-        let (ip, port) = (local.ip(), local.port());
-        let mut text = format!(
-            "v=0\r\no=carrier {port} {version} IN {family} {ip}\r\ns=-\r\nc=IN {family} {ip}\r\nt=0 0\r\n"
-        );
+        let (mut text, port) = (session(local, version), local.port());
         for (at, line) in self.lines.iter().enumerate() {
             // Writing to a String cannot fail.
             let _ = if at == self.taken {
@@ -153,17 +149,47 @@ impl Agreed {
     }
 
     fn taken_line(&self, text: &mut String, port: u16) -> std::fmt::Result {
-        let number = self.payload_type;
-        write!(text, "m=audio {port} RTP/AVP {number}")?;
-        if let Some(keys) = self.key_payload_type {
-            write!(text, " {keys}")?;
-        }
-        write!(text, "\r\na=rtpmap:{number} {}/8000\r\n", self.law.name())?;
-        if let Some(keys) = self.key_payload_type {
-            write!(text, "a=rtpmap:{keys} telephone-event/8000\r\na=fmtp:{keys} 0-15\r\n")?;
-        }
-        write!(text, "a=ptime:20\r\na={}\r\n", self.direction.name())
+        let codecs = [(self.payload_type, self.law)];
+        audio_lines(text, port, &codecs, self.key_payload_type, self.direction)
     }
+}
+
+/// The offer of a call that we place.
+pub(crate) fn offer(local: SocketAddr, laws: &[Law], with_keys: bool) -> Vec<u8> {
+    let codecs: Vec<_> = laws.iter().map(|&law| (law.payload_type(), law)).collect();
+    let (mut text, keys) = (session(local, 1), with_keys.then_some(101));
+    // Writing to a String cannot fail.
+    let _ = audio_lines(&mut text, local.port(), &codecs, keys, Direction::SendReceive);
+    text.into_bytes()
+}
+
+fn session(local: SocketAddr, version: u32) -> String {
+    let family = if local.is_ipv4() { "IP4" } else { "IP6" };
+    let (ip, port) = (local.ip(), local.port());
+    format!(
+        "v=0\r\no=carrier {port} {version} IN {family} {ip}\r\ns=-\r\nc=IN {family} {ip}\r\nt=0 0\r\n"
+    )
+}
+
+fn audio_lines(
+    text: &mut String,
+    port: u16,
+    codecs: &[(u8, Law)],
+    keys: Option<u8>,
+    direction: Direction,
+) -> std::fmt::Result {
+    write!(text, "m=audio {port} RTP/AVP")?;
+    for number in codecs.iter().map(|&(number, _)| number).chain(keys) {
+        write!(text, " {number}")?;
+    }
+    text.push_str("\r\n");
+    for (number, law) in codecs {
+        write!(text, "a=rtpmap:{number} {}/8000\r\n", law.name())?;
+    }
+    if let Some(keys) = keys {
+        write!(text, "a=rtpmap:{keys} telephone-event/8000\r\na=fmtp:{keys} 0-15\r\n")?;
+    }
+    write!(text, "a=ptime:20\r\na={}\r\n", direction.name())
 }
 
 /// A stream is refused by port 0 and the rest of its line (RFC 3264 §6).

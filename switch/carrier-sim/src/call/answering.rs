@@ -30,7 +30,7 @@ impl Call {
             Manner::Told(behaviour) => (behaviour.codec, 0.0),
             Manner::Dead | Manner::Rings | Manner::Refuses { .. } => return,
         };
-        match self.open_media(network, now, line) {
+        match self.open_media(network, now, &self.invite.body.clone(), line) {
             Ok(media) => self.media = Some(media),
             Err(Refusal::Offer(fault)) => {
                 let warning = format!("304 carrier-sim \"{fault}\"");
@@ -103,6 +103,11 @@ impl Call {
         reply.push("Allow", ALLOW);
         // A 2xx is repeated over TCP too: proxies on the way may not be reliable (§13.3.1.4).
         self.send_final(network, now, reply, 200, Repeats::start(now));
+        self.connect(network, now, machine);
+    }
+
+    /// Starts the conversation, whichever side answered.
+    pub(super) fn connect(&mut self, network: &mut Network, now: Instant, machine: bool) {
         self.answered = Some(now);
         let behaviour = self.behaviour();
         let Some(media) = &mut self.media else { return };
@@ -130,7 +135,7 @@ impl Call {
     }
 
     /// How it was told to behave, if it was.
-    fn behaviour(&self) -> Option<Behaviour> {
+    pub(super) fn behaviour(&self) -> Option<Behaviour> {
         match *self.handset.manner() {
             Manner::Told(behaviour) => Some(behaviour),
             _ => None,
@@ -170,7 +175,7 @@ impl Call {
         reply
     }
 
-    fn attach_sdp(&self, reply: &mut Message) {
+    pub(super) fn attach_sdp(&self, reply: &mut Message) {
         let answer = self.media.as_ref().and_then(|media| {
             let local = media.local().ok()?;
             Some(media.agreed().answer(local, self.sdp_version))
@@ -192,6 +197,7 @@ impl Call {
         network.wire.send(&self.route, &bytes);
         let cseq = self.invite.cseq().unwrap_or_default();
         let route = self.route.clone();
+        self.final_code = Some(code);
         self.finals.push(Final { cseq, code, bytes, route, sent: now, repeats, acked: false });
     }
 

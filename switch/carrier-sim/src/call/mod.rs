@@ -2,6 +2,7 @@
 
 mod answering;
 mod changing;
+mod placing;
 mod talking;
 mod telling;
 
@@ -19,6 +20,7 @@ use crate::media::{Media, News};
 use crate::message::Message;
 use crate::mouth::Mouth;
 use crate::network::Network;
+use crate::script::Script;
 use crate::sdp;
 use crate::transaction::{Due, GIVE_UP, Repeats};
 use crate::wire::Route;
@@ -34,6 +36,9 @@ pub(crate) struct Call {
     tag: String,
     dialog: Dialog,
     handset: Handset,
+    /// Present if the handset is the caller.
+    placed: Option<placing::Placed>,
+    script: Script,
     media: Option<Media>,
     media_timeout: Duration,
     dice: Dice,
@@ -47,6 +52,9 @@ pub(crate) struct Call {
     ringing: Option<Instant>,
     answered: Option<Instant>,
     ended: Option<Instant>,
+    ended_by: Option<&'static str>,
+    /// The final response to the first INVITE.
+    final_code: Option<u16>,
 }
 
 /// A final response to an INVITE that waits for its ACK.
@@ -60,7 +68,7 @@ struct Final {
     acked: bool,
 }
 
-/// The ACK of our last re-INVITE, for copies of its answer.
+/// The ACK of an INVITE of ours, for copies of its answer.
 struct LastAck {
     cseq: u32,
     bytes: Vec<u8>,
@@ -95,15 +103,36 @@ impl Call {
         let manner = Manner::in_mood(options.to_invites)
             .or(told)
             .unwrap_or_else(|| Manner::of(&to, options.answer_after_ms));
-        let mut call = Self {
-            who: Who {
-                call: invite.call_id().to_owned(),
-                to,
-                from: user_in(&invite, "From").unwrap_or_default(),
-                identity: user_in(&invite, "P-Asserted-Identity")
-                    .or_else(|| user_in(&invite, "Remote-Party-ID")),
-            },
-            dialog: Dialog::accept(&invite, &tag, &contact),
+        let who = Who {
+            call: invite.call_id().to_owned(),
+            handset: to.clone(),
+            to,
+            from: user_in(&invite, "From").unwrap_or_default(),
+            identity: user_in(&invite, "P-Asserted-Identity")
+                .or_else(|| user_in(&invite, "Remote-Party-ID")),
+        };
+        let dialog = Dialog::accept(&invite, &tag, &contact);
+        let mut call = Self::new(network, now, who, manner, (invite, route), (dialog, tag), dice);
+        network.events.emit(now, Some(&call.who), what);
+        call.admit(network, now);
+        call
+    }
+
+    fn new(
+        network: &Network,
+        now: Instant,
+        who: Who,
+        manner: Manner,
+        (invite, route): (Message, Route),
+        (dialog, tag): (Dialog, String),
+        dice: Dice,
+    ) -> Self {
+        let options = &network.options;
+        Self {
+            who,
+            dialog,
+            placed: None,
+            script: Script::default(),
             handset: Handset::new(manner, options.press_after_ms),
             media: None,
             media_timeout: Duration::from_secs(options.media_timeout_s),
@@ -117,13 +146,12 @@ impl Call {
             ringing: None,
             answered: None,
             ended: None,
+            ended_by: None,
+            final_code: None,
             invite,
             route,
             tag,
-        };
-        network.events.emit(now, Some(&call.who), what);
-        call.admit(network, now);
-        call
+        }
     }
 
     /// Moves on: media, the handset's next doing, repeats, time-outs.
@@ -147,6 +175,12 @@ impl Call {
                 Action::HangUp => self.hang_up(network, now, "handset"),
             }
         }
+        if self.talks()
+            && let Some(key) = self.script.poll(at_ms)
+        {
+            self.press(network, now, key);
+        }
+        self.tick_placed(network, now);
         self.repeat(network, now);
         let deaf_for = self.media.as_ref().and_then(|media| media.deaf_for(now));
         if self.talks() && deaf_for.is_some_and(|deaf_for| deaf_for >= self.media_timeout) {
@@ -157,7 +191,9 @@ impl Call {
     /// Whether nobody waits for anything any more.
     pub(crate) fn is_gone(&self, now: Instant) -> bool {
         let waits = self.finals.iter().any(|reply| !reply.acked) || !self.requests.is_empty();
-        self.ended.is_some_and(|ended| now >= ended + LINGER) && !waits
+        // A caller acknowledges copies of a final response until timer D.
+        let linger = if self.placed.is_some() { GIVE_UP } else { LINGER };
+        self.ended.is_some_and(|ended| now >= ended + linger) && !waits
     }
 
     /// Whether its media is over.
@@ -171,6 +207,8 @@ impl Call {
             return;
         }
         self.ended = Some(now);
+        self.ended_by = Some(by);
+        drop(self.take_socket());
         self.handset.settle();
         // Whoever has hung up, or has been, waits for no ACK of the answer.
         for reply in self.finals.iter_mut().filter(|reply| reply.code < 300) {
@@ -201,9 +239,9 @@ impl Call {
         self.answered.is_some() && self.ended.is_none()
     }
 
-    /// Whether the INVITE has no final response yet.
+    /// Whether a received INVITE has no final response yet.
     fn is_open(&self) -> bool {
-        self.finals.is_empty() && self.ended.is_none()
+        self.placed.is_none() && self.finals.is_empty() && self.ended.is_none()
     }
 
     /// Whether nothing is ever said, not even to a CANCEL.
@@ -219,22 +257,23 @@ impl Call {
         network.events.emit(now, Some(&self.who), &what);
     }
 
-    /// Makes the media of a number that answers, from the offer.
+    /// Makes the media from the peer's SDP.
     fn open_media(
-        &self,
+        &mut self,
         network: &mut Network,
         now: Instant,
+        peer_sdp: &[u8],
         (codec, loss_percent): (Option<Law>, f32),
     ) -> Result<Media, Refusal> {
         let options = &network.options;
         let codecs = codec.as_ref().map_or(&options.codecs[..], std::slice::from_ref);
-        let agreed = sdp::agree(&self.invite.body, codecs, !options.no_telephone_event)?;
+        let agreed = sdp::agree(peer_sdp, codecs, !options.no_telephone_event)?;
         let path = options.record.as_ref().map(|folder| folder.join(recording_name(&self.who)));
         let ear = Ear::open(agreed.law, path, options.packets, now)
             .map_err(|error| Refusal::Fault(error.to_string()))?;
-        let socket = network
-            .ports
-            .bind(network.address.ip())
+        let socket = self
+            .take_socket()
+            .map_or_else(|| network.ports.bind(network.address.ip()), Ok)
             .map_err(|error| Refusal::Fault(format!("no port for RTP: {error}")))?;
         let mouth = Mouth::new(agreed.law, network.sounds.room.clone());
         let loss_percent = loss_percent.max(options.loss_percent);
@@ -296,7 +335,7 @@ fn user_in(message: &Message, header: &str) -> Option<String> {
     message.header(header).map(|value| address::user(address::uri(value)).to_owned())
 }
 
-/// `<to>-<call-id>.wav`, with what a file name cannot hold as `_`.
+/// `<handset>-<call-id>.wav`, with what a file name cannot hold as `_`.
 fn recording_name(who: &Who) -> PathBuf {
     let safe = |text: &str| -> String {
         text.chars()
@@ -310,7 +349,7 @@ fn recording_name(who: &Who) -> PathBuf {
             .take(100)
             .collect()
     };
-    format!("{}-{}.wav", safe(&who.to), safe(&who.call)).into()
+    format!("{}-{}.wav", safe(&who.handset), safe(&who.call)).into()
 }
 
 fn milliseconds(from: Instant, to: Instant) -> u64 {
@@ -324,7 +363,7 @@ mod tests {
     #[test]
     fn recordings_have_safe_names() {
         let name = |to: &str, call: &str| {
-            recording_name(&Who { to: to.into(), call: call.into(), ..Who::default() })
+            recording_name(&Who { handset: to.into(), call: call.into(), ..Who::default() })
         };
         assert_eq!(
             name("13800138000", "CA1@127.0.0.1"),

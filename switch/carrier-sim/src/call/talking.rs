@@ -60,7 +60,7 @@ impl Call {
             self.refuse(network, now, 487, "Request Terminated", None);
             return;
         }
-        self.end(network, now, "caller");
+        self.end(network, now, if self.placed.is_some() { "callee" } else { "caller" });
     }
 
     /// INFO from the caller: a key, perhaps.
@@ -140,8 +140,8 @@ impl Call {
         reply
     }
 
-    /// A response to a request of ours.
-    pub(crate) fn answered_by_caller(
+    /// A response to a request of ours other than the first INVITE.
+    pub(super) fn request_answered(
         &mut self,
         network: &mut Network,
         now: Instant,
@@ -162,6 +162,7 @@ impl Call {
         let request = self.requests.swap_remove(at);
         let what = match request.method {
             "INVITE" => return self.change_answered(network, now, response, request.branch),
+            "CANCEL" => What::CancelAnswered { code },
             "BYE" => What::ByeAnswered { code },
             _ => What::InfoAnswered { code },
         };

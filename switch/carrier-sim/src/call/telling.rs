@@ -7,6 +7,7 @@ use crate::events::What;
 use crate::network::Network;
 use crate::orders::Order;
 use crate::sdp::Direction;
+use crate::status::{CallState, CallStatus};
 
 impl Call {
     /// When it came.
@@ -14,9 +15,27 @@ impl Call {
         self.arrived
     }
 
-    /// The number that was called.
+    /// The handset's own number.
     pub(crate) fn number(&self) -> &str {
-        &self.who.to
+        &self.who.handset
+    }
+
+    pub(crate) fn status(&mut self, now: Instant) -> CallStatus {
+        let heard = self.media.as_mut().map(|media| media.ear().heard(now)).unwrap_or_default();
+        let state = match (self.ended, self.answered, self.ringing) {
+            (Some(_), ..) => CallState::Ended,
+            (_, Some(_), _) => CallState::Answered,
+            (.., Some(_)) => CallState::Ringing,
+            _ => CallState::Calling,
+        };
+        CallStatus {
+            call: self.who.call.clone(),
+            state,
+            code: self.final_code,
+            ended_by: self.ended_by.map(str::to_owned),
+            speech_ms: heard.speech_ms,
+            silence_ms: heard.silence_ms,
+        }
     }
 
     /// Does it at once, or says why it cannot be done now.
@@ -30,11 +49,13 @@ impl Call {
         order: &Order,
     ) -> Result<(), &'static str> {
         let fits = match order {
-            Order::Behave(_) => true,
+            Order::Behave(_) | Order::Dial(_) | Order::Status => true,
             Order::Answer => self.is_open() && self.media.is_some(),
             Order::Refuse { .. } => self.is_open(),
             Order::Mute | Order::Speak => self.media.is_some(),
-            Order::HangUp | Order::Press(_) => self.talks(),
+            Order::HangUp => self.talks() || self.placed.is_some(),
+            Order::Keys(keys) if !self.script.has_room_for(keys) => return Err("Too Many Keys"),
+            Order::Press(_) | Order::Keys(_) => self.talks(),
             Order::Hold | Order::Retrieve => self.talks() && !self.is_changing(),
         };
         if !fits {
@@ -42,7 +63,8 @@ impl Call {
         }
         network.events.emit(now, Some(&self.who), &What::Told { order: order.clone() });
         match order {
-            Order::Behave(_) => {}
+            Order::Behave(_) | Order::Dial(_) | Order::Status => {}
+            Order::Keys(keys) => self.script.append(keys),
             Order::Answer => {
                 self.handset.pick_up(milliseconds(self.arrived, now));
                 self.answer(network, now, false);
@@ -51,7 +73,7 @@ impl Call {
                 let reason = reason.clone().map(|reason| ("Reason", reason));
                 self.refuse(network, now, *code, phrase(*code), reason);
             }
-            Order::HangUp => self.hang_up(network, now, "handset"),
+            Order::HangUp => self.hang_up_or_cancel(network, now),
             Order::Press(key) => self.press(network, now, *key),
             Order::Mute | Order::Speak => {
                 if let Some(media) = &mut self.media {

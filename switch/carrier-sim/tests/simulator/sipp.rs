@@ -5,6 +5,8 @@
 use std::fmt::Write as _;
 use std::process::Command;
 
+use yunling_carrier_sim::{Client, Dial};
+
 use crate::support::Sim;
 
 /// One step of a sipp scenario.
@@ -109,6 +111,29 @@ fn run_sipp(sim: &Sim, number: &str, transport: &str, steps: &[Step]) {
         String::from_utf8_lossy(&output.stderr),
         sim.events()
     );
+}
+
+#[tokio::test]
+async fn places_calls_to_the_built_in_uas() {
+    let sim = Sim::start(&[]);
+    let (client, port) = (Client::new(sim.address), free_port());
+    let address = format!("127.0.0.1:{port}").parse().unwrap();
+    let _sipp = tokio::process::Command::new("sipp")
+        .current_dir(sim.folder.path())
+        .args(["-sn", "uas", "-i", "127.0.0.1", "-rtp_echo", "-nostdin"])
+        .args(["-p", &port, "-mp", &free_port()])
+        .stdout(std::process::Stdio::null())
+        .kill_on_drop(true)
+        .spawn()
+        .expect("sipp is installed (Debian package sip-tester)");
+    for (to, late_offer) in [("4001", false), ("4002", true)] {
+        let dial = Dial { late_offer, voice_hz: Some(650), ..Dial::new(address, to) };
+        client.dial("139", dial).await.unwrap();
+        assert_eq!(sim.wait_for(to, "answered", 1)["codec"], "PCMU");
+        crate::placing::hears_sound(client, "139").await;
+        client.hang_up("139").await.unwrap();
+        assert_eq!(sim.wait_for(to, "bye_answered", 1)["code"], 200);
+    }
 }
 
 #[test]
