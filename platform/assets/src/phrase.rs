@@ -24,9 +24,21 @@ pub const BUSY: &str = "busy";
 pub const UNREACHABLE: &str = "unreachable";
 /// The call is being transferred.
 pub const TRANSFER: &str = "transfer";
+/// All agents are busy, please call again later.
+pub const AGENTS_BUSY: &str = "agents-busy";
+/// The call is outside business hours.
+pub const CLOSED: &str = "closed";
+/// We will call you back, goodbye.
+pub const CALL_BACK_PROMISED: &str = "call-back-promised";
+/// The demo hotline's menu: 1 for sales, 2 for support, 3 to leave a message.
+pub const DEMO_MENU: &str = "demo-menu";
+/// "Your position in the queue is", before a number counted from 1.
+pub const QUEUE_POSITION: &str = "queue-position";
+/// Please leave a message after the tone. The tone is not included.
+pub const LEAVE_MESSAGE: &str = "leave-message";
 
 /// All of them: a default pack has each.
-pub const ALL: [&str; 12] = [
+pub const ALL: [&str; 18] = [
     CODE_IS,
     ONE_MINUTE_LEFT,
     CONFIRM,
@@ -39,4 +51,10 @@ pub const ALL: [&str; 12] = [
     BUSY,
     UNREACHABLE,
     TRANSFER,
+    AGENTS_BUSY,
+    CLOSED,
+    CALL_BACK_PROMISED,
+    DEMO_MENU,
+    QUEUE_POSITION,
+    LEAVE_MESSAGE,
 ];

@@ -53,6 +53,12 @@ PHRASES = {
         "busy": "您拨打的用户正忙，请稍后再拨",
         "unreachable": "您拨打的电话已关机",
         "transfer": "正在为您转接，请稍候",
+        "agents-busy": "坐席全忙，请您稍后再拨",
+        "closed": "现在是非工作时间，请您在工作时间来电",
+        "call-back-promised": "我们会尽快给您回电，再见",
+        "demo-menu": "欢迎致电。销售咨询请按一，技术支持请按二，留言请按三",
+        "queue-position": "您当前的排队位置是",
+        "leave-message": "请在提示音后留言",
     },
     "en": {
         "code-is": "Your verification code is:",
@@ -67,6 +73,13 @@ PHRASES = {
         "busy": "The person you are calling is on another call.",
         "unreachable": "The phone you are calling is switched off.",
         "transfer": "Please hold while we transfer your call.",
+        "agents-busy": "All agents are busy. Please call again later.",
+        "closed": "We are closed now. Please call during business hours.",
+        "call-back-promised": "We will call you back. Goodbye.",
+        "demo-menu": "Welcome. For sales, press one. For support, press two. "
+        "To leave a message, press three.",
+        "queue-position": "Your position in the queue is:",
+        "leave-message": "Please leave a message after the tone.",
     },
 }
 
@@ -108,7 +121,7 @@ def main():
     arguments.add_argument("script", type=pathlib.Path, help="token TAB text, a line a unit")
     arguments.add_argument("folder", type=pathlib.Path, help="the pack's folder")
     arguments.add_argument("--node-modules", default="node_modules")
-    arguments.add_argument("--only", nargs="+", help="record these tokens anew, keep all else")
+    arguments.add_argument("--only", nargs="+", help="record only these tokens and phrases")
     options = arguments.parse_args()
     lang, settings = options.lang, VOICES[options.lang]
     voice = synthesis.Synthesiser(lang, settings["voice"], options.node_modules)
@@ -123,7 +136,9 @@ def main():
             continue
         samples = speak_unit(voice, lang, settings, token, text)
         units[token] = {"text": text} | write_wav(options.folder, f"units/{token}.wav", samples)
-    for name, text in PHRASES[lang].items() if not options.only else ():
+    for name, text in PHRASES[lang].items():
+        if options.only and name not in options.only:
+            continue
         samples = voice.say(text + ("。" if lang == "zh" else ""), settings["phrase_speed"])
         phrases[name] = {"text": text} | write_wav(options.folder, f"phrases/{name}.wav", samples)
 
@@ -135,7 +150,7 @@ def main():
         "grammar": 1,
         "voice": f"Kokoro-82M {settings['voice']}",
         "licence": "Apache-2.0",
-        "attribution": "Kokoro-82M by hexgrad (Apache-2.0), int8 ONNX; voices from kokoro-js "
+        "attribution": "Kokoro-82M by hexgrad (Apache-2.0), ONNX; voices from kokoro-js "
         "(Apache-2.0)",
         "origin": "synthetic speech, made by packs/build/build.py",
         "gaps_ms": GAPS_MS[lang],

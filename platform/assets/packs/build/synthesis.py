@@ -35,7 +35,7 @@ class Synthesiser:
         tokens = [self.vocabulary[sign] for sign in phonemes if sign in self.vocabulary]
         row = min(len(tokens), len(self.styles) - 1) if style_row is None else style_row
         inputs = {
-            "tokens": np.array([[0, *tokens, 0]], np.int64),
+            "input_ids": np.array([[0, *tokens, 0]], np.int64),
             "style": self.styles[row].reshape(1, -1),
             "speed": np.array([speed], np.float32),
         }
