@@ -1,0 +1,177 @@
+import { Connection, REPLY_MS } from "./connection.js";
+import { Failure, failureReply, SUCCESS, success, WARNINGS, within } from "./errors.js";
+import { serverUrl, type AuthData, type Params, type ServerEvent } from "./protocol.js";
+import { initialState, isBusy, reduce, type AgentState } from "./state.js";
+import type { Snapshot } from "./toolbar/messages.js";
+import type { Events, InitialParams, Lang, Reply, WarningEvent } from "./types.js";
+import { checkMicrophone } from "./webphone/devices.js";
+import { WebPhone } from "./webphone/phone.js";
+
+const WEB_PHONE = "3";
+const NEEDS_PHONE = ["callOut", "answer", "monitor", "whisper", "barge"];
+const PREPARE_MS = 8000;
+
+export interface Host {
+  page: string;
+  lang: Lang;
+  /** The address of PhoneKit.js, if a script tag loaded it. */
+  scriptUrl?: string;
+  emit<Name extends keyof Events>(name: Name, event: Events[Name]): void;
+  changed(): void;
+}
+
+/** One `initial` call: the agent's connection, state and WebPhone on this page. */
+export class Agent {
+  readonly server: URL;
+  readonly phone: WebPhone;
+  private readonly connection: Connection;
+  private readonly warnings = new Map<WarningEvent["name"], string>();
+  private readonly lifetime = new AbortController();
+  private state?: AgentState;
+  private error?: string;
+  private logins = 0;
+  private started?: (reply: Reply<object>) => void;
+
+  constructor(readonly params: InitialParams, private readonly host: Host) {
+    for (const field of ["url", "appSid", "agentNo", params.token ? "token" : "pwd"] as const) {
+      if (!["string", "number"].includes(typeof params[field]) || params[field] === "") throw new Failure("parameter", field);
+    }
+    const { appSid, agentNo, pwd, token } = params;
+    const encryptNumber = String(params.encryptNumber) === "true";
+    this.server = serverUrl(String(params.url), location.protocol);
+    const identity = { appSid, agentNo, encryptNumber, page: host.page, lang: host.lang };
+    this.connection = new Connection(this.server, identity, token ? { token } : { pwd }, {
+      conn: (event) => this.emit("conn", event),
+      authenticated: (data) => this.authenticated(data),
+      renewed: (password) => this.phone.heartbeat(password),
+      event: (event) => this.receive(event),
+      stopped: (reason) => this.stopped(reason),
+    });
+    const ringtone = new URL("../res/ringtone.wav", host.scriptUrl || `${this.server.href}PhoneKit/js/`);
+    this.phone = new WebPhone(ringtone.href, this.connection, (name, isActive) => this.warn(name, isActive));
+  }
+
+  async start(): Promise<Reply<object>> {
+    const options = { signal: this.lifetime.signal, capture: true };
+    window.addEventListener("online", () => this.connection.probe(), options);
+    document.addEventListener("resume", () => this.connection.probe(), options);
+    for (const gesture of ["click", "keydown"]) window.addEventListener(gesture, () => this.phone.speaker.unblock(), options);
+    const reply = new Promise<Reply<object>>((resolve) => (this.started = resolve));
+    this.connection.open();
+    this.host.changed();
+    return within(REPLY_MS, reply).catch((error: Failure) => {
+      this.stopped(error);
+      this.emit("conn", "disconnected");
+      return reply;
+    });
+  }
+
+  destroy(): void {
+    this.lifetime.abort();
+    this.stopped(new Failure("disconnected"));
+  }
+
+  snapshot(): Snapshot {
+    const { state, error } = this;
+    const warning = [...this.warnings.values()].pop();
+    return { lang: this.host.lang, agentNo: String(this.params.agentNo), isOnline: this.connection.isOnline, state, error, warning };
+  }
+
+  async perform(op: string, params: Params): Promise<Reply<object>> {
+    if (op === "answer" && this.phone.call?.isUnanswered) {
+      await this.phone.call.answer();
+      return success();
+    }
+    if (!this.connection.isOnline) throw new Failure("disconnected");
+    if (op === "login" && String(params.phoneType) === WEB_PHONE) return this.loginWebPhone(params);
+    if (NEEDS_PHONE.includes(op) && this.usesWebPhone && !this.phone.isAttached) await within(PREPARE_MS, this.phone.connect());
+    const reply = await this.connection.request(op, params);
+    if (reply.statusCode === SUCCESS && this.state) {
+      // These two have no event.
+      if (op === "conference") this.state.isConference = true;
+      if (op === "disposition") this.state.disposition = String(params.disposition);
+      this.host.changed();
+    }
+    return reply;
+  }
+
+  private get usesWebPhone(): boolean {
+    return this.state?.phoneType === WEB_PHONE && Boolean(this.state.workStatus || isBusy(this.state));
+  }
+
+  private async loginWebPhone(params: Params): Promise<Reply> {
+    const deadline = Date.now() + PREPARE_MS;
+    let reply: Reply | undefined;
+    this.logins++;
+    try {
+      await checkMicrophone();
+      if (!this.connection.isOnline) throw new Failure("disconnected");
+      await within(deadline - Date.now(), this.phone.connect());
+      reply = await this.connection.request("login", params);
+      return reply;
+    } finally {
+      this.logins--;
+      // After a success, the status event follows.
+      if (reply?.statusCode !== SUCCESS) this.syncPhone();
+    }
+  }
+
+  private authenticated(data: AuthData): void {
+    const previous = this.state;
+    if (!previous || data.isReplayed !== "1") {
+      this.state = initialState(data, Date.now());
+      if (previous) this.emit("warning", { name: "eventsLost", message: WARNINGS.eventsLost[this.host.lang], isActive: "1" });
+      if (isBusy(previous)) this.releaseAudio();
+    }
+    this.phone.configure(data);
+    this.syncPhone();
+    const { phoneType, workStatus, pstnNumber, sipNumber, sipPwd, wsAddr, agentName, pauseCause, isSupervisor } = data;
+    this.started?.(success({ phoneType, workStatus, pstnNumber, sipNumber, sipPwd, wsAddr, agentName, pauseCause, isSupervisor }));
+  }
+
+  private receive(event: ServerEvent): void {
+    if (!this.state) return;
+    const wasBusy = isBusy(this.state);
+    this.state = reduce(this.state, event, Date.now());
+    if (wasBusy && !isBusy(this.state)) this.releaseAudio();
+    this.syncPhone();
+    this.emit(event.name, event.data);
+  }
+
+  /** Covers a lost BYE. Waits, because the next call's INVITE can overtake this call's last event. */
+  private releaseAudio(): void {
+    const { call } = this.phone;
+    this.warn("media", false);
+    if (call) setTimeout(() => isBusy(this.state) || call.end(), 1000);
+  }
+
+  private syncPhone(): void {
+    if (this.error) return;
+    if (!this.usesWebPhone) {
+      if (this.logins === 0) this.phone.stop();
+    } else if (!this.phone.isAttached) this.phone.maintain();
+  }
+
+  private stopped(reason: Reply | Failure): void {
+    const reply = reason instanceof Failure ? failureReply(reason, this.host.lang) : reason;
+    this.error = reply.statusMsg || reply.statusCode;
+    this.state = undefined;
+    this.connection.close();
+    this.phone.stop();
+    this.started?.(reply);
+  }
+
+  private warn(name: WarningEvent["name"], isActive: boolean): void {
+    if (this.warnings.has(name) === isActive) return;
+    const message = WARNINGS[name][this.host.lang];
+    if (isActive) this.warnings.set(name, message);
+    else this.warnings.delete(name);
+    this.emit("warning", { name, message, isActive: isActive ? "1" : "0" });
+  }
+
+  private emit<Name extends keyof Events>(name: Name, event: Events[Name]): void {
+    if (this.lifetime.signal.aborted) return;
+    this.host.changed();
+    this.host.emit(name, typeof event === "object" ? { ...event } : event);
+  }
+}

@@ -1,0 +1,111 @@
+import { Agent } from "./agent.js";
+import { REPLY_MS } from "./connection.js";
+import { Failure, failureReply, success, within } from "./errors.js";
+import { isRecord, OPERATIONS, SERVER_EVENTS, type Params } from "./protocol.js";
+import { ToolbarHost } from "./toolbar/host.js";
+import type { Events, InitialParams, Lang, PhoneKitApi, Reply } from "./types.js";
+import { chooseDevices, listDevices } from "./webphone/devices.js";
+
+const TOOLBAR_FUNCTIONS: string[] = [...OPERATIONS, "getDevices", "setDevices"];
+const PUBLISHED_HANDLERS: Partial<Record<keyof Events, keyof InitialParams>> = {
+  call: "onCallEvent",
+  status: "onStatusEvent",
+  conn: "onConnEvent",
+};
+
+/** An exception in the page's handler must not interrupt call handling. */
+function notify(handler: unknown, value: unknown): void {
+  try {
+    if (typeof handler === "function") handler(value);
+  } catch (error) {
+    console.error("PhoneKit: a handler threw an exception", error);
+  }
+}
+
+function language(wanted: unknown): Lang {
+  return /^zh/i.test(String(wanted || globalThis.document?.documentElement.lang || "zh")) ? "zh" : "en";
+}
+
+/** Touches no browser API until it is used, so server-side rendering can import it. */
+export function createPhoneKit(scriptUrl?: string): PhoneKitApi {
+  const handlers = new Map([...SERVER_EVENTS, "conn", "warning"].map((name) => [name, new Set<unknown>()]));
+  let agent: Agent | undefined;
+  let toolbars: ToolbarHost | undefined;
+  let page: string | undefined;
+
+  function emit(name: keyof Events, event: unknown): void {
+    const published = PUBLISHED_HANDLERS[name];
+    for (const handler of [published && agent?.params[published], ...(handlers.get(name) ?? [])]) notify(handler, event);
+  }
+
+  function initial(params: InitialParams): Promise<Reply<object>> {
+    page ??= crypto.getRandomValues(new Uint32Array(4)).join("-");
+    toolbars ??= new ToolbarHost(() => agent, fromToolbar);
+    const next = new Agent(params, { page, scriptUrl, lang: language(params.lang), emit, changed: () => toolbars?.publish() });
+    agent?.destroy();
+    agent = next;
+    return agent.start();
+  }
+
+  function fromToolbar(op: string, params: unknown): Promise<Reply<object>> | undefined {
+    agent?.phone.speaker.unblock();
+    if (op === "reconnect") return invoke("initial", agent?.params);
+    return TOOLBAR_FUNCTIONS.includes(op) ? invoke(op, params) : undefined;
+  }
+
+  async function perform(op: string, params: unknown): Promise<Reply<object>> {
+    if (!isRecord(params)) throw new Failure("parameter", "params (object)");
+    switch (op) {
+      case "initial":
+      case "init":
+        return initial({ ...params } as unknown as InitialParams);
+      case "destroy":
+        agent?.destroy();
+        agent = undefined;
+        toolbars?.publish();
+        return success();
+      case "getDevices":
+        return success(await listDevices());
+      case "setDevices":
+        await chooseDevices(params);
+        await agent?.phone.applyDevices();
+        return success();
+      default:
+        if (!agent) throw new Failure("notInitialized");
+        return agent.perform(op, scalars(params));
+    }
+  }
+
+  async function invoke(op: string, first?: unknown, second?: unknown): Promise<Reply<object>> {
+    const [params, callback] = typeof first === "function" ? [{}, first] : [first ?? {}, second];
+    const lang = language((isRecord(params) && params.lang) || agent?.params.lang);
+    // `button.onclick = PhoneKit.hangup` passes the click event.
+    const work = perform(op, params instanceof Event ? {} : params);
+    const reply = await within(REPLY_MS, work).catch((error: unknown) => failureReply(error, lang));
+    notify(callback, reply);
+    return reply;
+  }
+
+  const functions = [...TOOLBAR_FUNCTIONS, "initial", "init", "destroy"].map((op) => [op, invoke.bind(undefined, op)]);
+  return {
+    ...(Object.fromEntries(functions) as Omit<PhoneKitApi, "on" | "off">),
+    on(name, handler) {
+      const set = handlers.get(name);
+      if (!set) throw new TypeError(`PhoneKit.on: name must be one of ${[...handlers.keys()].join(", ")}`);
+      if (typeof handler !== "function") throw new TypeError("PhoneKit.on: handler must be a function");
+      set.add(handler);
+    },
+    off(name, handler) {
+      handlers.get(name)?.delete(handler);
+    },
+  };
+}
+
+/** Drops absent parameters and rejects values that the protocol cannot carry. */
+function scalars(params: Params): Params {
+  const entries = Object.entries(params).filter(([, value]) => value != null && value !== "");
+  for (const [name, value] of entries) {
+    if (!["string", "number", "boolean"].includes(typeof value)) throw new Failure("parameter", `${name} (string, number)`);
+  }
+  return Object.fromEntries(entries);
+}

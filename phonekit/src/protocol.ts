@@ -1,0 +1,65 @@
+// Messages and addresses of docs/CTI.md.
+import { Failure } from "./errors.js";
+import type { Events, Flag, InitialData, Reply } from "./types.js";
+
+export const OPERATIONS = [
+  "login", "logout", "ready", "pause", "callOut", "answer", "hangup", "bridge", "holdCall", "retrieveCall",
+  "mute", "unmute", "transfer", "consult", "consultCancel", "consultComplete", "conference",
+  "monitor", "whisper", "barge", "sendDtmf", "disposition",
+] as const;
+export const SERVER_EVENTS = ["status", "call", "hold", "mute", "supervise"] as const;
+
+type Name = (typeof SERVER_EVENTS)[number];
+export type Params = Record<string, unknown>;
+export type ServerEvent = { [N in Name]: { name: N; data: Events[N] & { isResumed?: Flag } } }[Name];
+export type Message =
+  | { type: "ping" }
+  | { type: "reply"; id: number; reply: Reply }
+  | { type: "event"; seq: number; event: ServerEvent };
+
+export interface AuthData extends InitialData {
+  iceServers: RTCIceServer[];
+  resumeToken: string;
+  stream: string;
+  seq: string;
+  isReplayed: Flag;
+}
+
+export function isRecord(value: unknown): value is Params {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** Ignores unknown messages, so an old copy of PhoneKit works with a newer server. */
+export function parseMessage(text: string): Message | undefined {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    return undefined;
+  }
+  if (!isRecord(value)) return undefined;
+  const { type, id, seq, name, statusCode, statusMsg = "", data } = value;
+  if (type === "ping") return { type };
+  if (type === "reply" && typeof id === "number" && typeof statusCode === "string") {
+    return { type, id, reply: { statusCode, statusMsg, data: isRecord(data) ? data : {} } as Reply };
+  }
+  if (type === "event" && typeof seq === "number" && isRecord(data) && SERVER_EVENTS.includes(name as Name)) {
+    return { type, seq, event: { name, data } as ServerEvent };
+  }
+  return undefined;
+}
+
+/** The server's HTTP base URL. Keeps a reverse proxy's path prefix. */
+export function serverUrl(address: string, pageProtocol: string): URL {
+  const scheme = pageProtocol === "https:" ? "https://" : "http://";
+  const text = address.trim().replace(/^\/\//, "");
+  try {
+    const url = new URL(text.includes("://") ? text.replace(/^ws/i, "http") : scheme + text);
+    if (/^https?:$/.test(url.protocol) && !text.startsWith("/")) {
+      return new URL(url.origin + url.pathname.replace(/(\/cti)?\/*$/, "/"));
+    }
+  } catch {
+    // Reported below.
+  }
+  throw new Failure("parameter", "url (http(s)://, ws(s)://, host:port)");
+}

@@ -1,0 +1,124 @@
+// The toolbar frame. It renders the host page's state and sends it the user's actions.
+import { element } from "../dom.js";
+import { SUCCESS } from "../errors.js";
+import type { Params } from "../protocol.js";
+import type { Devices, Reply } from "../types.js";
+import type { Snapshot, ToHost, ToToolbar } from "./messages.js";
+import { render, renderTimers, type Model } from "./render.js";
+import { translate } from "./text.js";
+import { controls } from "./view.js";
+
+const ERROR_MS = 8000;
+const TICK_MS = 250;
+const model: Model = { panel: "", error: "", digits: "", pending: new Set() };
+const field = (id: string): HTMLInputElement => element(id);
+let hostOrigin: string | undefined;
+let errorTimer: ReturnType<typeof setTimeout> | undefined;
+
+function invoke(op: string, params: Params = {}): void {
+  if (!hostOrigin) return;
+  parent.postMessage({ phoneKit: "invoke", op, params } satisfies ToHost, hostOrigin);
+  model.pending.add(op);
+  model.error = "";
+  render(model);
+}
+
+function showError(text: string): void {
+  model.error = text;
+  clearTimeout(errorTimer);
+  errorTimer = setTimeout(() => {
+    model.error = "";
+    render(model);
+  }, ERROR_MS);
+}
+
+function receiveState(snapshot?: Snapshot): void {
+  const [before, after] = [model.snapshot?.state, snapshot?.state];
+  model.snapshot = snapshot;
+  if (after?.phoneType && after.phoneType !== before?.phoneType) field("phoneType").value = after.phoneType;
+  if (after?.call?.conversationSid !== before?.call?.conversationSid || !controls(snapshot, "")[model.panel]) {
+    model.panel = model.digits = "";
+  }
+  const wasDialling = before?.secondCall && before.secondCall.eventName !== "answered";
+  if (snapshot && wasDialling && after?.call && !after.secondCall) showError(translate(snapshot.lang, "notReached"));
+}
+
+function receiveReply(op: string, reply: Reply<object>): void {
+  model.pending.delete(op);
+  if (reply.statusCode !== SUCCESS) showError(`${reply.statusMsg} (${reply.statusCode})`);
+  else if (op === "getDevices") model.devices = reply.data as Devices;
+  else if (op === "setDevices" || (op === "login" && model.panel === "devices")) invoke("getDevices");
+  else if (op === "callOut") field("number").value = "";
+  else if (op === model.panel) model.panel = field("target").value = "";
+}
+
+function togglePanel(panel: string): void {
+  model.panel = model.panel === panel ? "" : panel;
+  if (model.panel === "devices") invoke("getDevices");
+  render(model);
+  document.querySelector<HTMLElement>("footer form:not([hidden]) input")?.focus();
+}
+
+function pressKey(key: string): void {
+  if (model.snapshot?.state?.call) {
+    model.digits = (model.digits + key).slice(-24);
+    invoke("sendDtmf", { digits: key });
+  } else field("number").value += key;
+}
+
+function onSubmit(id: string, action: (event: SubmitEvent) => void): void {
+  element(id).addEventListener("submit", (event) => {
+    event.preventDefault();
+    action(event);
+  });
+}
+
+function tick(): void {
+  // The greeting carries no data. The host answers it once `initial` has been called.
+  if (!model.snapshot) parent.postMessage({ phoneKit: "hello" } satisfies ToHost, hostOrigin ?? "*");
+  renderTimers(model.snapshot?.state);
+}
+
+window.addEventListener("message", ({ source, origin, data }: MessageEvent<ToToolbar | null>) => {
+  if (source !== parent || origin === "null" || origin !== (hostOrigin ?? origin)) return;
+  if (data?.phoneKit === "state") receiveState(data.snapshot);
+  else if (data?.phoneKit === "reply") receiveReply(data.op, data.reply);
+  else return;
+  hostOrigin = origin;
+  render(model);
+});
+window.addEventListener("keydown", ({ key, target }) => {
+  if (key === "Escape") togglePanel("");
+  else if (model.panel === "keypad" && /^[0-9*#]$/.test(key) && target !== field("number")) pressKey(key);
+});
+
+for (const button of document.querySelectorAll("button")) {
+  const { op, panel } = button.dataset;
+  if (op) button.onclick = () => invoke(op);
+  if (panel) button.onclick = () => togglePanel(panel);
+}
+for (const key of "123456789*0#") {
+  element("keys").append(Object.assign(document.createElement("button"), { textContent: key, onclick: () => pressKey(key) }));
+}
+onSubmit("loginForm", () => invoke("login", { phoneType: field("phoneType").value }));
+onSubmit("dialForm", () => invoke("callOut", { userNumber: field("number").value.trim() }));
+onSubmit("targetForm", () => invoke(model.panel, { [field("targetType").value]: field("target").value.trim() }));
+onSubmit("superviseForm", ({ submitter }) => invoke(submitter?.id ?? "monitor", { agentNo: field("supervised").value.trim() }));
+element("redial").onclick = () => invoke("callOut", { userNumber: model.snapshot?.state?.lastCall?.userNumber });
+element("targetType").onchange = () => render(model);
+element("status").onchange = () => {
+  const { value } = field("status");
+  if (value === "ready" || value === "pause") invoke(value);
+  else invoke("pause", { pauseCause: value });
+};
+element("disposition").onchange = () => {
+  const { value } = field("disposition");
+  if (value) invoke("disposition", { disposition: value });
+  else render(model);
+};
+for (const kind of ["microphone", "speaker"]) element(kind).onchange = () => invoke("setDevices", { [kind]: field(kind).value });
+
+tick();
+setInterval(tick, TICK_MS);
+// Gives the host time to answer before reporting that it is not initialized.
+setTimeout(() => render(model), 3 * TICK_MS);
