@@ -14,11 +14,11 @@ use std::process::{Command, Stdio};
 
 const TARGET: &str = "wasm32-unknown-unknown";
 /// Where `yunling-assets` looks for the console.
-const EMBEDDED: &str = "platform/assets/console";
+pub(crate) const EMBEDDED: &str = "platform/assets/console";
 /// In that folder: the hash of the sources that it was built from.
-const STAMP: &str = "sources";
-/// What of `console/` does not go into the product.
-const NOT_BUILT: &[&str] = &["target", "node_modules", "tests"];
+pub(crate) const STAMP: &str = "sources";
+/// Folders that are not build inputs.
+const NOT_BUILT: &[&str] = &["target", "node_modules", "tests", "test", "dist"];
 /// So many earlier builds are kept, for going back and forth between branches.
 const KEPT: usize = 8;
 
@@ -117,14 +117,14 @@ fn has_target() -> bool {
             && there())
 }
 
-/// Over names and contents of what the console is made of.
-fn hash_of(console: &Path) -> Result<String> {
+/// Hashes the names and contents of the build inputs in `folder`.
+pub(crate) fn hash_of(folder: &Path) -> Result<String> {
     let mut hasher = DefaultHasher::new();
     let mut files = Vec::new();
-    collect(console, &mut files)?;
+    collect(folder, &mut files)?;
     files.sort();
     for file in files {
-        file.strip_prefix(console).unwrap_or(&file).hash(&mut hasher);
+        file.strip_prefix(folder).unwrap_or(&file).hash(&mut hasher);
         fs::read(&file)?.hash(&mut hasher);
     }
     Ok(format!("{:016x}", hasher.finish()))
@@ -165,12 +165,17 @@ fn embed(built: &Path, embedded: &Path) -> Result<()> {
             fs::copy(&path, embedded.join(name))?;
         }
     }
-    // The binary's macro sees a file change, but not a file come: this one is always there.
-    let always = embedded.join(".gitignore");
-    fs::write(&always, fs::read(&always)?)?;
+    invalidate_binary(embedded)?;
     // Last, so that it stands for the whole.
     fs::copy(built.join(STAMP), embedded.join(STAMP))?;
     Ok(())
+}
+
+/// Makes cargo recompile the binary. It notices changed embedded files but not new ones, so this
+/// rewrites one that always exists.
+pub(crate) fn invalidate_binary(embedded: &Path) -> Result<()> {
+    let always = embedded.join(".gitignore");
+    Ok(fs::write(&always, fs::read(&always)?)?)
 }
 
 fn forget_old(builds: &Path) -> Result<()> {
@@ -196,7 +201,7 @@ mod tests {
     #[test]
     fn the_hash_tells_of_what_is_built_and_of_nothing_else() {
         let folder = std::env::temp_dir().join(format!("yunling-console-{}", std::process::id()));
-        for part in ["src", "tests"] {
+        for part in ["src", "tests", "dist"] {
             fs::create_dir_all(folder.join(part)).unwrap();
         }
         let changed = |file: &str, text: &str| {
@@ -205,6 +210,7 @@ mod tests {
         };
         let first = changed("src/lib.rs", "one");
         assert_eq!(changed("tests/journey.mjs", "a test"), first);
+        assert_eq!(changed("dist/PhoneKit.zip", "output"), first);
         assert_ne!(changed("src/lib.rs", "two"), first);
         assert_eq!(changed("src/lib.rs", "one"), first);
         assert_ne!(changed("src/more.rs", ""), first, "an empty file has a name");

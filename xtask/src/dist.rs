@@ -1,6 +1,7 @@
 //! `cargo xtask dist`: a release build, packed with what an operator needs.
 
 use crate::console;
+use crate::phonekit;
 use crate::provision;
 use crate::workspace::{Workspace, run};
 use anyhow::{Context, Result, bail};
@@ -22,6 +23,7 @@ impl Dist {
     pub(crate) fn run(self, workspace: &Workspace) -> Result<()> {
         provision::ensure(provision::BUILD)?;
         console::build(workspace)?;
+        phonekit::build(workspace)?;
         workspace.claim_target_dir()?;
         run(workspace.cargo("build").args(["--release", "--package", "yunling"]))?;
         let name = format!("yunling-{}-{}", env!("CARGO_PKG_VERSION"), host_triple()?);

@@ -15,6 +15,7 @@ mod json_drift;
 mod nextest;
 mod openapi;
 mod packages;
+mod phonekit;
 mod postgres;
 mod process_tree;
 mod provision;
@@ -46,6 +47,8 @@ enum Command {
     Test(test::Test),
     /// Build the console and put it where the binary embeds it
     Console,
+    /// Build PhoneKit into phonekit/dist, where the binary embeds it
+    Phonekit,
     /// Write openapi/openapi.json and openapi/error-codes.json from the code
     Openapi(openapi::Openapi),
     /// Write what the SDKs in openapi/sdk/ have from openapi/openapi.json
@@ -76,6 +79,7 @@ fn run(command: Command) -> Result<()> {
         Command::Up(up) => up.run(&workspace),
         Command::Test(test) => test.run(&workspace),
         Command::Console => console::build(&workspace),
+        Command::Phonekit => phonekit::build(&workspace),
         Command::Openapi(openapi) => openapi.run(&workspace),
         Command::Sdk(sdk) => sdk.run(&workspace),
         Command::Deps => deps::run(&workspace),

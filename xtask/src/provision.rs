@@ -52,9 +52,9 @@ pub(crate) const TESTS: &[Tool] = &[
     ),
 ];
 
-/// For suites that are written in TypeScript or for a browser.
+/// For PhoneKit, and suites that are written in TypeScript or for a browser.
 pub(crate) const NODE: Tool =
-    Tool::new("npm", &["nodejs", "npm"], "builds and runs the tests that are no Rust");
+    Tool::new("npm", &["nodejs", "npm"], "builds PhoneKit and runs the JavaScript tests");
 
 /// For the console's journeys.
 pub(crate) const BROWSER: &[Tool] = &[

@@ -4,7 +4,7 @@ use crate::postgres::{self, Server};
 use crate::suite::{self, Suite};
 use crate::tally::Tally;
 use crate::workspace::{Workspace, run};
-use crate::{console, nextest, provision, watched};
+use crate::{console, nextest, phonekit, provision, watched};
 use anyhow::{Result, bail};
 use std::time::{Duration, Instant};
 
@@ -49,6 +49,7 @@ impl Test {
             script.provision(workspace)?;
         }
         console::build(workspace)?;
+        phonekit::build(workspace)?;
         if suites.iter().any(|suite| suite.name == suite::CONSOLE) {
             console::provision_journeys(workspace)?;
         }

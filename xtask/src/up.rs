@@ -1,6 +1,7 @@
 //! `cargo xtask up`: from a fresh clone to a running product.
 
 use crate::console;
+use crate::phonekit;
 use crate::provision;
 use crate::workspace::{Workspace, run, show};
 use anyhow::{Result, anyhow};
@@ -25,15 +26,18 @@ impl Up {
             "xtask: building into {} (the first build compiles some 450 libraries; later ones take seconds)",
             workspace.target_dir().display()
         );
-        // Only the binary embeds the console, so the libraries can compile beside it.
+        // Only the binary embeds the console and PhoneKit, so the libraries compile meanwhile.
         workspace.claim_target_dir()?;
-        let console = std::thread::scope(|scope| {
-            let console = scope.spawn(|| console::build(workspace));
+        let (console, phonekit) = std::thread::scope(|scope| {
+            let web = scope.spawn(|| (console::build(workspace), phonekit::build(workspace)));
             run(workspace.cargo("build").args(["--workspace", "--lib"]))?;
-            console.join().map_err(|_| anyhow!("the console build panicked"))
+            web.join().map_err(|_| anyhow!("the console or PhoneKit build panicked"))
         })?;
         if let Err(error) = console {
             eprintln!("xtask: the product starts without its console: {error:#}");
+        }
+        if let Err(error) = phonekit {
+            eprintln!("xtask: PhoneKit was not built: {error:#}");
         }
         let binary = workspace.build_yunling()?;
         let mut dev = Command::new(&binary);
