@@ -32,7 +32,7 @@ struct Shelf {
     itself: &'static str,
     reference: &'static str,
     errors: &'static str,
-    guides: [Guide; 4],
+    guides: [Guide; 5],
 }
 
 macro_rules! guide {
@@ -55,6 +55,7 @@ const SHELVES: [Shelf; 2] = [
             guide!("zh", "callbacks"),
             guide!("zh", "click-to-call"),
             guide!("zh", "campaigns"),
+            guide!("zh", "phonekit"),
         ],
     },
     Shelf {
@@ -67,6 +68,7 @@ const SHELVES: [Shelf; 2] = [
             guide!("en", "callbacks"),
             guide!("en", "click-to-call"),
             guide!("en", "campaigns"),
+            guide!("en", "phonekit"),
         ],
     },
 ];
