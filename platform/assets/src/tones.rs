@@ -25,6 +25,12 @@ pub fn busy() -> Encoded {
     TONE.clone()
 }
 
+/// The tone before a voicemail, and before a call that is answered automatically.
+pub fn beep() -> Encoded {
+    static TONE: LazyLock<Encoded> = LazyLock::new(|| cadence("tone/beep", 300, 0, 1));
+    TONE.clone()
+}
+
 /// Hold music: a quiet pentatonic melody of 19.2 s, whose end leads into its beginning.
 pub fn hold_music() -> Encoded {
     static MUSIC: LazyLock<Encoded> = LazyLock::new(|| melody("tone/hold"));

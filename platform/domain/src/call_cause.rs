@@ -107,6 +107,7 @@ pub fn may_fail_over(termination: &Termination, facts: &LegFacts) -> bool {
         EndKind::CancelledAfterAnswer
         | EndKind::LocalBye
         | EndKind::RemoteBye
+        | EndKind::RemoteCancel
         | EndKind::NoCommonMedia
         | EndKind::ConnectionLost
         | EndKind::SessionExpired
@@ -119,6 +120,7 @@ pub fn may_fail_over(termination: &Termination, facts: &LegFacts) -> bool {
 /// A failure that we did not ask for.
 fn unasked(termination: &Termination, saw_18x: bool) -> (CallCause, Fault) {
     match (termination.q850, termination.sip_code) {
+        _ if termination.kind == EndKind::RemoteCancel => (CallCause::NoAnswer, Fault::Caller),
         (Some(18 | 19), _) => (CallCause::NoAnswer, Fault::Callee),
         (Some(17 | 20 | 21), _) => (CallCause::Failed, Fault::Callee),
         (_, Some(480 | 408 | 487)) if saw_18x => (CallCause::NoAnswer, Fault::Callee),

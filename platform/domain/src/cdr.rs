@@ -58,7 +58,7 @@ pub struct CdrEnding<'a> {
 #[derive(Debug, Clone)]
 pub struct CdrLegFacts<'a> {
     /// `callSeq`
-    pub seq: u8,
+    pub seq: u16,
     /// Its call.
     pub call: &'a str,
     /// The line number shown, national form.
@@ -223,7 +223,7 @@ mod tests {
 
     const START: Micros = Micros(1_795_500_000_000_000);
 
-    fn leg(seq: u8, call: &'static str) -> CdrLegFacts<'static> {
+    fn leg(seq: u16, call: &'static str) -> CdrLegFacts<'static> {
         CdrLegFacts {
             seq,
             call,

@@ -545,6 +545,36 @@ error_codes! {
         "The conversation runs on another node"
         "向发起该会话的节点发送请求"
         "Send the request to the node that took the call";
+    22010 AGENT_SIGNED_OFF "agent_signed_off" -5 409 Client
+        "坐席未登入"
+        "The agent is not signed in"
+        "请先登入"
+        "Sign in first";
+    22011 AGENT_IN_CALL "agent_in_call" -5 409 Client
+        "坐席正在通话"
+        "The agent is on a call"
+        "请在通话结束后重试"
+        "Retry after the call ends";
+    22012 NO_CALL "no_call" -5 409 Client
+        "坐席当前没有通话"
+        "The agent has no call"
+        "请在通话中执行此操作"
+        "Use this operation during a call";
+    22013 INVALID_CALL_STATE "invalid_call_state" -5 409 Client
+        "当前通话状态不支持此操作"
+        "The call state does not allow this operation"
+        "请查看最近的呼叫事件后重试"
+        "Check the latest call event, then retry";
+    22014 PHONE_UNAVAILABLE "phone_unavailable" -5 409 Client
+        "坐席话机不可用"
+        "The agent's phone is not available"
+        "请注册话机，或为坐席配置 pstn_number"
+        "Register the phone, or set the agent's pstn_number";
+    22015 TARGET_UNAVAILABLE "target_unavailable" -5 409 Client
+        "目标不存在或当前不可用"
+        "The target does not exist or is not available"
+        "请选择其他坐席、队列或流程"
+        "Choose another agent, queue or flow";
 
     // 30xxx: the carriers
     30001 ALL_TRUNKS_DOWN "all_trunks_down" -6 503 Trunk

@@ -4,6 +4,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::call_cause::CallCause;
+use crate::centre::Name;
+use crate::centre::acd::{Decision, Exit};
 use crate::conversation::{ByeType, EndedBy, HangUpWhy, Party, Segment};
 use crate::{Fault, Micros, Number, Termination};
 
@@ -199,6 +201,59 @@ pub enum EventBody {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         input_key: Option<char>,
     },
+    /// An inbound call arrived.
+    Received {
+        /// The number called.
+        to: String,
+    },
+    /// The call entered a step of a flow.
+    FlowStep {
+        /// The flow.
+        flow: Name,
+        /// The flow's version.
+        version: i64,
+        /// The step.
+        step: Name,
+    },
+    /// The caller pressed a key in a menu. Collected digits are not logged.
+    MenuKey {
+        /// The key.
+        key: char,
+        /// Whether the menu has it.
+        is_valid: bool,
+    },
+    /// The back end gave no usable reply.
+    AskFailed {
+        /// The cause.
+        why: String,
+    },
+    /// The caller began to wait.
+    QueueEntered {
+        /// The queue.
+        queue: Name,
+        /// The caller's priority.
+        priority: u32,
+    },
+    /// The ACD offered the call to agents.
+    Routed(Box<Decision>),
+    /// The wait ended.
+    QueueLeft {
+        /// The queue.
+        queue: Name,
+        /// How.
+        exit: Exit,
+        /// How long it was.
+        wait_ms: i64,
+    },
+    /// An agent or supervisor controlled the call.
+    AgentAction {
+        /// The agent.
+        agent: Name,
+        /// The operation's name.
+        action: String,
+    },
+    /// The call reached its limit of hops or legs.
+    RoutingStopped,
 }
 
 impl EventBody {
@@ -228,6 +283,15 @@ impl EventBody {
             | Self::ThirdPartyAdded
             | Self::Connected { .. }
             | Self::Parted
+            | Self::Received { .. }
+            | Self::FlowStep { .. }
+            | Self::MenuKey { .. }
+            | Self::AskFailed { .. }
+            | Self::QueueEntered { .. }
+            | Self::Routed(_)
+            | Self::QueueLeft { .. }
+            | Self::AgentAction { .. }
+            | Self::RoutingStopped
             | Self::RecordingStarted { .. }
             | Self::NotRecorded { .. }
             | Self::RecordingEnded { .. }
@@ -260,6 +324,15 @@ impl EventBody {
             Self::EarlyAudio { .. } => "early_audio",
             Self::Connected { .. } => "connected",
             Self::Parted => "parted",
+            Self::Received { .. } => "received",
+            Self::FlowStep { .. } => "flow_step",
+            Self::MenuKey { .. } => "menu_key",
+            Self::AskFailed { .. } => "ask_failed",
+            Self::QueueEntered { .. } => "queue_entered",
+            Self::Routed(_) => "routed",
+            Self::QueueLeft { .. } => "queue_left",
+            Self::AgentAction { .. } => "agent_action",
+            Self::RoutingStopped => "routing_stopped",
             Self::MediaLost { .. } => "media_lost",
             Self::RecordingStarted { .. } => "recording_started",
             Self::NotRecorded { .. } => "not_recorded",

@@ -10,6 +10,7 @@ pub mod call_cause;
 pub mod callback;
 pub mod campaign;
 pub mod cdr;
+pub mod centre;
 pub mod click_parameter;
 pub mod contents;
 pub mod conversation;

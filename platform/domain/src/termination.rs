@@ -52,6 +52,8 @@ pub enum EndKind {
     NoRoom,
     /// A fault of the engine's.
     EngineFault,
+    /// An inbound caller gave up before the answer.
+    RemoteCancel,
 }
 
 impl EndKind {
@@ -70,6 +72,7 @@ impl EndKind {
             Self::SessionExpired => "session_expired",
             Self::Refused => "refused",
             Self::NoRoom => "no_room",
+            Self::RemoteCancel => "remote_cancel",
             Self::EngineFault => "engine_fault",
         }
     }

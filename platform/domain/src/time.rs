@@ -70,7 +70,7 @@ impl Micros {
         crate::campaign::midnight(zone, self.local(zone).date_naive())
     }
 
-    fn local(self, zone: Tz) -> DateTime<Tz> {
+    pub(crate) fn local(self, zone: Tz) -> DateTime<Tz> {
         let second = self.second().clamp(*PRINTABLE_S.start(), *PRINTABLE_S.end());
         let utc = DateTime::<Utc>::from_timestamp(second, self.micros_of_second() * 1_000)
             .expect("a second within PRINTABLE_S is within chrono's range");

@@ -175,5 +175,6 @@ fn attempt(name: &str, request: &str) -> NewAttempt {
         deadline_at: Micros(1_790_000_030_000_000),
         rule: None,
         created_at: Micros(1_790_000_000_000_000),
+        info: None,
     }
 }

@@ -1,6 +1,7 @@
 //! What differs between the databases.
 use std::time::Duration;
 
+use sea_orm::{ConnectionTrait, TryGetableMany};
 use sea_orm::{DbBackend, SqliteTransactionMode, Statement, TransactionOptions, Value};
 
 use crate::{StoreError, Unavailability};
@@ -76,6 +77,32 @@ pub(crate) fn among(backend: DbBackend, column: &str, select: &str) -> String {
         _ => format!("{column} IN ({select})"),
     }
 }
+
+/// Runs a statement and returns how many rows it changed.
+pub(crate) async fn execute(
+    tx: &impl ConnectionTrait,
+    sql: &str,
+    values: Vec<Value>,
+) -> Result<u64, StoreError> {
+    Ok(tx.execute_raw(statement(tx.get_database_backend(), sql, values)).await?.rows_affected())
+}
+
+/// Reads a query's rows as tuples.
+pub(crate) async fn query<T: TryGetableMany>(
+    connection: &impl ConnectionTrait,
+    sql: &str,
+    values: Vec<Value>,
+) -> Result<Vec<T>, StoreError> {
+    let rows =
+        connection.query_all_raw(statement(connection.get_database_backend(), sql, values)).await?;
+    rows.iter().map(|row| Ok(row.try_get_many_by_index()?)).collect()
+}
+
+/// The parameters of a statement.
+macro_rules! values {
+    ($($value:expr),* $(,)?) => { vec![$(sea_orm::Value::from($value)),*] };
+}
+pub(crate) use values;
 
 #[cfg(test)]
 mod tests {

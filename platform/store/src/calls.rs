@@ -61,7 +61,7 @@ pub struct Cdr {
     /// The deciding rule of the gate.
     pub rule: Option<String>,
     /// Its place in the conversation, the published `callSeq`.
-    pub leg: u8,
+    pub leg: u16,
     /// How the conversation ended, of click-to-call.
     pub bye_type: Option<ByeType>,
     /// Additive `hangupReason`, of click-to-call.
@@ -70,6 +70,8 @@ pub struct Cdr {
     pub agent: Option<String>,
     /// The queue that it came through.
     pub queue: Option<String>,
+    /// The role of a contact-centre leg.
+    pub role: Option<String>,
 }
 
 /// Which calls a list shows. Conditions are joined by "and".
@@ -124,6 +126,7 @@ impl TryFrom<Model> for Cdr {
             hangup_reason: row.hangup_reason,
             agent: row.agent,
             queue: row.queue,
+            role: row.role,
         })
     }
 }
@@ -181,11 +184,12 @@ fn row(account: &AccountId, record: &Cdr) -> ActiveModel {
         input_key: Set(record.input_key.clone()),
         figures: Set(record.figures.clone()),
         rule: Set(record.rule.clone()),
-        leg: Set(record.leg.into()),
+        leg: Set(record.leg.cast_signed()),
         bye_type: Set(record.bye_type.map(|bye_type| bye_type.number().into())),
         hangup_reason: Set(record.hangup_reason.clone()),
         agent: Set(record.agent.clone()),
         queue: Set(record.queue.clone()),
+        role: Set(record.role.clone()),
     }
 }
 

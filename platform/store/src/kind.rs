@@ -14,6 +14,12 @@ pub enum RequestKind {
     Click,
     /// A notice to a list of numbers, by rules.
     Campaign,
+    /// A call to an inbound number.
+    Inbound,
+    /// A call that an agent placed.
+    Agent,
+    /// A customer dialled into a queue: a call-back, or by request.
+    Queue,
 }
 
 impl RequestKind {
@@ -23,7 +29,7 @@ impl RequestKind {
     pub const fn is_unasked(self) -> bool {
         match self {
             Self::Notice | Self::Batch | Self::Campaign => true,
-            Self::Captcha | Self::Click => false,
+            Self::Captcha | Self::Click | Self::Inbound | Self::Agent | Self::Queue => false,
         }
     }
 
@@ -34,6 +40,9 @@ impl RequestKind {
             Self::Captcha => "captcha",
             Self::Batch => "batch",
             Self::Click => "click",
+            Self::Inbound => "inbound",
+            Self::Agent => "agent",
+            Self::Queue => "queue",
             Self::Campaign => "campaign",
         }
     }
@@ -44,6 +53,9 @@ impl RequestKind {
             "captcha" => Ok(Self::Captcha),
             "batch" => Ok(Self::Batch),
             "click" => Ok(Self::Click),
+            "inbound" => Ok(Self::Inbound),
+            "agent" => Ok(Self::Agent),
+            "queue" => Ok(Self::Queue),
             "campaign" => Ok(Self::Campaign),
             other => Err(StoreError::Undecodable { table, what: format!("the kind {other:?}") }),
         }

@@ -45,6 +45,7 @@ pub mod call_counts;
 pub mod calls;
 pub mod campaigns;
 pub mod cdrs;
+pub mod centre;
 pub mod clicks;
 pub mod conversations;
 pub mod credentials;

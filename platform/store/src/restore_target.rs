@@ -14,13 +14,14 @@ pub const JOB_SCHEMA: &str = "apalis";
 /// Yunling's other tables. A restore touches nothing else in their schema.
 #[rustfmt::skip]
 pub const TABLES: &[&str] = &[
-    "api_request", "attempt", "audit", "batch", "batch_number", "batch_result", "call",
-    "call_count", "call_tally", "campaign", "campaign_call", "campaign_line", "campaign_number",
-    "campaign_rejected", "cdr_export", "cdr_export_schedule", "click", "conversation", "credential",
-    "delivery", "delivery_attempt", "do_not_call", "endpoint", "id_mark", "idempotency",
-    "invitation", "job_failure", "job_figure", "job_run", "letter", "media_blob", "meta",
-    "node_lease", "recording", "request", "resource", "seaql_migrations", "session", "signing_key",
-    "sip_trace", "talk", "trace_context", "trunk_state", "user_fact",
+    "agent_period", "api_request", "attempt", "audit", "batch", "batch_number", "batch_result",
+    "call", "call_count", "call_tally", "campaign", "campaign_call", "campaign_line",
+    "campaign_number", "campaign_rejected", "cdr_export", "cdr_export_schedule", "click",
+    "conversation", "credential", "delivery", "delivery_attempt", "do_not_call", "endpoint",
+    "flow_version", "id_mark", "idempotency", "invitation", "job_failure", "job_figure", "job_run",
+    "letter", "media_blob", "meta", "node_lease", "queue_call", "queue_visit", "recording",
+    "registration", "request", "resource", "seaql_migrations", "session", "signing_key",
+    "sip_trace", "talk", "trace_context", "trunk_state", "user_fact", "voicemail",
 ];
 
 /// The comment on each of [`TABLES`], by which a restore recognises those of a later release.

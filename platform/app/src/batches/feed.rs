@@ -155,6 +155,7 @@ fn attempt(app: &App, batch: &Batch, number: BatchNumber, now: Micros) -> NewAtt
         deadline_at: if is_cancelled { now } else { PARKED },
         rule: Some(rule.to_owned()),
         created_at: now,
+        info: None,
     }
 }
 

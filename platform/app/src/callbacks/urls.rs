@@ -9,6 +9,7 @@ pub fn of_application(application: &Application, source: UrlSource) -> Option<&s
     match source {
         UrlSource::Notice => application.notice_url.as_deref(),
         UrlSource::Status => application.status_url.as_deref(),
+        UrlSource::Agent => application.agent_url.as_deref(),
         UrlSource::Cdr => application.cdr_url.as_deref(),
         UrlSource::Recording => application.recording_url.as_deref(),
     }
@@ -18,6 +19,7 @@ pub fn of_application(application: &Application, source: UrlSource) -> Option<&s
 fn keys(source: UrlSource) -> (&'static str, &'static str) {
     match source {
         UrlSource::Notice | UrlSource::Cdr => ("cdr", "cdrInherited"),
+        UrlSource::Agent => ("agent", "agentInherited"),
         UrlSource::Status => ("status", "statusInherited"),
         UrlSource::Recording => ("recording", "recordingInherited"),
     }

@@ -356,6 +356,7 @@ fn attempt(
         deadline_at: until,
         rule: Some(CALLED_RULE.to_owned()),
         created_at: now,
+        info: None,
     }
 }
 

@@ -164,7 +164,7 @@ async fn look_around(
     };
     let talked: BTreeSet<ConversationId> = rows
         .iter()
-        .filter(|row| row.kind == RequestKind::Click)
+        .filter(|row| row.bye_type.is_some())
         .map(|row| row.conversation_id.clone())
         .collect();
     if talked.is_empty() {

@@ -98,7 +98,9 @@ pub async fn these(
 /// The `webhook-id` under which a record was sent when its conversation ended.
 fn sent_as(row: &Cdr) -> String {
     match row.kind {
-        RequestKind::Click => format!("msg_{}", row.conversation_id),
+        RequestKind::Click | RequestKind::Inbound | RequestKind::Agent | RequestKind::Queue => {
+            format!("msg_{}", row.conversation_id)
+        }
         RequestKind::Notice | RequestKind::Captcha | RequestKind::Batch | RequestKind::Campaign => {
             format!("msg_{}", row.call_id)
         }

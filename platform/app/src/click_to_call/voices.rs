@@ -30,11 +30,7 @@ pub async fn segment(
         Segment::CallerVoice => names.caller.as_deref(),
         Segment::CalleeVoice => names.callee.as_deref(),
         Segment::LastMinute => last_minute,
-        Segment::RingbackTone
-        | Segment::BusyTone
-        | Segment::HoldMusic
-        | Segment::Contents
-        | Segment::FinishVoice => None,
+        _ => None,
     };
     if let Some(name) = named {
         match media(app, application, name).await {
@@ -54,9 +50,14 @@ fn default(app: &App, segment: Segment) -> Option<Encoded> {
         Segment::RingbackTone | Segment::RingbackVoice => Some(tones::ringback()),
         Segment::BusyTone => Some(tones::busy()),
         Segment::FailVoice => spoken(phrase::NO_ANSWER).or_else(|| Some(tones::busy())),
-        Segment::HoldMusic => Some(tones::hold_music()),
+        Segment::Beep => Some(tones::beep()),
+        Segment::AgentsBusy => spoken(phrase::BUSY),
+        Segment::Closed => spoken(phrase::NO_ANSWER),
+        Segment::CallBackPromised => spoken(phrase::GOODBYE),
+        Segment::QueueMusic | Segment::HoldMusic => Some(tones::hold_music()),
         Segment::LastMinute => spoken(phrase::ONE_MINUTE_LEFT),
         Segment::Greeting
+        | Segment::Prompt
         | Segment::CallerVoice
         | Segment::CalleeVoice
         | Segment::Contents

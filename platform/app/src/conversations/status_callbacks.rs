@@ -22,6 +22,7 @@ pub struct Listener {
     application: ApplicationId,
     conversation: ConversationId,
     api_version: String,
+    kind: yunling_store::RequestKind,
     user_data: Option<String>,
     is_masked: bool,
 }
@@ -49,6 +50,8 @@ pub struct LegStatus {
     pub sip_code: Option<u16>,
     /// Its place among the conversation's callbacks.
     pub seq: u32,
+    /// Whether the far end placed the call.
+    pub is_inbound: bool,
 }
 
 impl Listener {
@@ -75,6 +78,7 @@ impl Listener {
             application: accepted.application.clone(),
             conversation: conversation.clone(),
             api_version: accepted.api_version.clone(),
+            kind: accepted.kind,
             user_data: accepted.userdata.clone(),
             is_masked,
         })
@@ -117,13 +121,18 @@ fn delivery(app: &App, listener: &Listener, told: &LegStatus) -> NewDelivery {
         true => masked(&told.shown),
         false => told.shown.clone(),
     };
+    let from = match listener.is_masked && told.is_inbound {
+        true => masked(&national(&told.line)),
+        false => national(&told.line),
+    };
     let body = StatusCallback::new(&StatusFacts {
         conversation: listener.conversation.as_str(),
         call: told.call.as_str(),
         api_version: &listener.api_version,
         account: listener.account.as_str(),
         application: listener.application.as_str(),
-        from: &national(&told.line),
+        from: &from,
+        is_inbound: told.is_inbound,
         to: &to,
         status: told.status,
         at: told.at,
@@ -139,7 +148,7 @@ fn delivery(app: &App, listener: &Listener, told: &LegStatus) -> NewDelivery {
         application: listener.application.clone(),
         conversation_id: Some(listener.conversation.clone()),
         seq: told.seq,
-        kind: "click.status".to_owned(),
+        kind: format!("{}.status", listener.kind.as_str()),
         url: listener.url.clone(),
         url_source: listener.url_source,
         body: body.to_json(),

@@ -1,6 +1,7 @@
 use crate::App;
 use std::path::{Path, PathBuf};
 use yunling_domain::{AccountId, ApplicationId, ConversationId, IdKind, Micros, RecordingId};
+use yunling_store::centre::voicemails::{self, NewVoicemail};
 use yunling_store::recordings::{self, NewRecording};
 use yunling_store::{Lane, StoreError};
 
@@ -53,6 +54,7 @@ pub async fn begin(
     account: &AccountId,
     application: &ApplicationId,
     conversation: &ConversationId,
+    voicemail: Option<NewVoicemail>,
 ) -> Result<Place, NotBegun> {
     let now = app.clock().now();
     let recording = RecordingId::new(app.ids().mint(IdKind::Recording));
@@ -80,7 +82,14 @@ pub async fn begin(
     };
     app.store()
         .writer()
-        .write(Lane::Live, move |tx| Box::pin(async move { recordings::insert(tx, &new).await }))
+        .write(Lane::Live, move |tx| {
+            Box::pin(async move {
+                if let Some(voicemail) = voicemail {
+                    voicemails::insert(tx, &new.account, &new.id, voicemail, now).await?;
+                }
+                recordings::insert(tx, &new).await
+            })
+        })
         .await?;
     app.recording_context().begun(&recording);
     Ok(Place { recording, file })

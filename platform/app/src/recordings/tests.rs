@@ -76,7 +76,7 @@ fn account() -> AccountId {
 async fn begun(world: &World, conversation: &str) -> Place {
     let (application, conversation) =
         (ApplicationId::new(APPID), ConversationId::new(conversation));
-    begin(&world.app, &account(), &application, &conversation).await.unwrap()
+    begin(&world.app, &account(), &application, &conversation, None).await.unwrap()
 }
 
 /// A recording of 100 bytes and 14 s whose file is written.
@@ -427,7 +427,7 @@ async fn nothing_is_begun_where_the_disk_is_nearly_full() {
     settings.recordings.min_free_mib = u32::MAX;
     world.app = world.reopened_under(settings).await;
     let (application, conversation) = (ApplicationId::new(APPID), ConversationId::new("CV1"));
-    let error = begin(&world.app, &account(), &application, &conversation).await.unwrap_err();
+    let error = begin(&world.app, &account(), &application, &conversation, None).await.unwrap_err();
     assert!(matches!(error, NotBegun::NoRoom { .. }), "{error}");
     assert!(error.to_string().contains("recordings.min_free_mib"), "{error}");
     let found = of_conversation(&world.app, &account(), &conversation).await.unwrap();

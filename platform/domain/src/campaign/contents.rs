@@ -104,7 +104,11 @@ impl ContentTemplate {
         Some(names.collect())
     }
 
-    fn fill(&self, index: usize, variables: &Variables) -> Result<(Content, Lang), FillError> {
+    pub(crate) fn fill(
+        &self,
+        index: usize,
+        variables: &Variables,
+    ) -> Result<(Content, Lang), FillError> {
         let mut text = String::with_capacity(self.content.len());
         for part in parts(&self.content).ok_or(FillError::BadPlace { index })? {
             match part {

@@ -7,6 +7,7 @@ use serde::Serialize;
 use super::{CallStatus, Ending};
 use crate::Micros;
 use crate::call_cause::CallCause;
+use crate::cdr;
 use crate::cdr::{CdrLegFacts, CdrLegObject, text_of};
 
 /// What a status callback tells.
@@ -42,6 +43,8 @@ pub struct StatusFacts<'a> {
     pub seq: u32,
     /// The account's zone.
     pub zone: Tz,
+    /// Whether the far end placed the call.
+    pub is_inbound: bool,
 }
 
 /// The body of a status callback (RESOLUTIONS, status callback).
@@ -76,7 +79,7 @@ impl StatusCallback {
             app_sid: facts.application.to_owned(),
             from: facts.from.to_owned(),
             to: facts.to.to_owned(),
-            direction: "outbound",
+            direction: if facts.is_inbound { "inbound" } else { "outbound" },
             call_status: facts.status,
             timestamp: facts.at.stamp14(facts.zone),
             call_cause: facts.cause.map_or("", CallCause::as_str),
@@ -132,6 +135,46 @@ pub struct CdrCallback {
     cdrs: Vec<CdrLegObject>,
     ended_by: &'static str,
     hangup_reason: String,
+}
+
+impl CdrFacts<'_> {
+    /// The full record, which contact-centre calls send instead of [`CdrCallback`].
+    pub fn into_record(self, request: &str, kind: &str) -> cdr::CdrObject {
+        let Self {
+            account,
+            application,
+            conversation,
+            recording_url,
+            recording_duration_s,
+            user_data,
+            ending,
+            hangup_reason,
+            legs,
+            zone,
+        } = self;
+        let result = u8::from(ending.bye_type.number() < super::ByeType::CallerHungUp.number());
+        let ending = Some(cdr::CdrEnding {
+            bye_type: ending.bye_type.number(),
+            by: ending.by.as_str(),
+            hangup_reason,
+        });
+        cdr::CdrObject::new(&cdr::CdrFacts {
+            account,
+            application,
+            conversation,
+            request,
+            kind,
+            recording_url,
+            recording_duration_s,
+            user_data,
+            ending,
+            result,
+            reason: None,
+            input_key: None,
+            legs,
+            zone,
+        })
+    }
 }
 
 impl CdrCallback {

@@ -138,6 +138,7 @@ fn a_status_has_the_documents_fields_in_order() {
     let facts = StatusFacts {
         conversation: "CV50001201908141226560665400000001",
         call: "CA10002201908141226569209000000183",
+        is_inbound: false,
         api_version: "20210801",
         account: "400a8e279a5b7f0f33c1d8b58bcfe3dd",
         application: "aebd5b2621c64582a69474382d253530",

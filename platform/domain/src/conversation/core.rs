@@ -1,5 +1,6 @@
 //! What every program builds on: legs, plays, listen sets and the recording.
 
+use super::centre::Effect;
 use super::effects::Effects;
 use super::leg::{Leg, LegEvent};
 use super::{
@@ -7,6 +8,7 @@ use super::{
     Timer,
 };
 use crate::call_cause::{LegFacts, Verdict, judge};
+use crate::centre::Prompt;
 use crate::event::EventBody;
 use crate::{EndKind, Micros, Termination};
 
@@ -52,6 +54,7 @@ impl Core {
             }
             Input::Timer(timer) => Event::Timer(timer),
             Input::Add(addition) => return Some(Event::Add(addition)),
+            Input::Centre(_) => return None,
             Input::Cancel => Event::Stop(HangUpWhy::Requested),
             Input::Shutdown => Event::Stop(HangUpWhy::PlatformFault),
         };
@@ -72,7 +75,7 @@ impl Core {
 
     /// The party that [`Self::dial`] adds next; none if the conversation is full.
     pub(super) fn next_party(&self) -> Option<Party> {
-        u8::try_from(self.legs.len()).ok().map(Party)
+        u16::try_from(self.legs.len()).ok().filter(|legs| *legs < Party::MAX_LEGS).map(Party)
     }
 
     /// The legs that are answered and not being hung up.
@@ -103,9 +106,9 @@ impl Core {
     }
 
     /// Sets which leg hears which, as `hears(listener, speaker)` says.
-    fn route_audio(&mut self, hears: impl Fn(Party, Party) -> bool) {
+    pub(super) fn route_audio(&mut self, hears: impl Fn(Party, Party) -> bool) {
         let parties: Vec<Party> = self.legs.iter().map(Leg::party).collect();
-        for leg in &mut self.legs {
+        for leg in self.legs.iter_mut().filter(|leg| !leg.is_ended()) {
             let is_heard =
                 |speaker: &Party| *speaker != leg.party() && hears(leg.party(), *speaker);
             let speakers = parties.iter().copied().filter(is_heard).collect();
@@ -147,9 +150,7 @@ impl Core {
     pub(super) fn end(&mut self, why: HangUpWhy) {
         self.ending = Some(why);
         self.effects.disarm_program_timers();
-        if std::mem::take(&mut self.is_recording) {
-            self.effects.put(Output::StopRecording);
-        }
+        self.stop_recording();
         for leg in &mut self.legs {
             leg.hang_up(why, &mut self.effects);
         }
@@ -175,5 +176,40 @@ impl Core {
         };
         let bridged_at = self.bridged_at;
         self.effects.put(Output::Finished(Outcome { summary, legs, verdict, bridged_at }));
+    }
+
+    /// Adds the leg of an inbound call.
+    pub(super) fn accept(&mut self) {
+        let options = DialOptions { trunks: 0, ring_ms: 0, no_reply_ms: 0 };
+        let leg = self.next_party().map(|party| Leg::new(party, options, &mut self.effects));
+        self.legs.extend(leg);
+    }
+
+    pub(super) fn spare_legs(&self) -> usize {
+        usize::from(Party::MAX_LEGS) - self.legs.len()
+    }
+
+    pub(super) fn is_up(&self, party: Party) -> bool {
+        self.leg(party).is_some_and(Leg::is_up)
+    }
+
+    pub(super) fn say(&mut self, party: Party, prompt: Prompt) {
+        self.put(Effect::Load(prompt));
+        self.play(party, Segment::Prompt);
+    }
+
+    pub(super) fn stop_recording(&mut self) {
+        if std::mem::take(&mut self.is_recording) {
+            self.effects.put(Output::StopRecording);
+        }
+    }
+
+    pub(super) fn put(&mut self, effect: Effect) {
+        self.effects.put(Output::Centre(Box::new(effect)));
+    }
+
+    /// Adds an event of the whole conversation to the timeline.
+    pub(super) fn log(&mut self, event: EventBody) {
+        self.effects.put(Output::Event(None, event));
     }
 }

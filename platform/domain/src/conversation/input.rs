@@ -16,6 +16,8 @@ pub enum Input {
     Cancel,
     /// The node stops and has waited long enough: end now.
     Shutdown,
+    /// For contact-centre calls only.
+    Centre(Box<super::centre::Message>),
 }
 
 /// What happened to a leg.
@@ -97,4 +99,10 @@ pub enum Timer {
     KeyWindow,
     /// A play was cut, and the end of its leg has not been reported.
     LegEnd,
+    /// The next queue announcement is due.
+    Announcement,
+    /// The longest wait in a queue is over.
+    MaxWait,
+    /// An agent whose phone answered by itself has not accepted the call.
+    Bridge(Party),
 }

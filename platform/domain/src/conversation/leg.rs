@@ -88,6 +88,12 @@ pub(super) enum LegEvent {
 impl Leg {
     /// Dials a party over its first trunk.
     pub(super) fn dial(party: Party, options: DialOptions, effects: &mut Effects) -> Self {
+        let leg = Self::new(party, options, effects);
+        leg.ask_trunk(effects);
+        leg
+    }
+
+    pub(super) fn new(party: Party, options: DialOptions, effects: &mut Effects) -> Self {
         let leg = Self {
             party,
             options,
@@ -104,7 +110,6 @@ impl Leg {
             playing: None,
         };
         leg.set_status(CallStatus::Initiated, effects);
-        leg.ask_trunk(effects);
         leg
     }
 
@@ -249,7 +254,7 @@ impl Leg {
 
     /// Replaces its listen set. Only a change becomes an output.
     pub(super) fn listen(&mut self, to: Vec<Party>, effects: &mut Effects) {
-        if self.listens_to != to && !matches!(self.stage, Stage::Ended { .. }) {
+        if self.listens_to != to {
             self.listens_to.clone_from(&to);
             effects.put(Output::Listen { party: self.party, to });
         }
@@ -336,5 +341,17 @@ impl Leg {
             hung_up: self.hung_up,
             crossed_answer: self.reached_late == Late::PickedUp,
         })
+    }
+
+    pub(super) fn is_ended(&self) -> bool {
+        matches!(self.stage, Stage::Ended { .. })
+    }
+
+    pub(super) fn was_answered(&self) -> bool {
+        self.answered_at.is_some()
+    }
+
+    pub(super) fn hangup_reason(&self) -> Option<&'static str> {
+        self.outcome().map(|outcome| outcome.hangup_reason()).or(self.hung_up.map(HangUpWhy::name))
     }
 }

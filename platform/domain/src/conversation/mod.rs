@@ -10,6 +10,7 @@
 //! - no timer or recording is left running.
 
 mod callback;
+pub mod centre;
 pub mod click_to_call;
 mod core;
 mod effects;
@@ -46,6 +47,7 @@ pub struct Conversation {
 enum Program {
     Notice(Notice),
     ClickToCall(ClickToCall),
+    Centre(Box<centre::Centre>),
 }
 
 impl Conversation {
@@ -59,16 +61,35 @@ impl Conversation {
         Self::new(Program::ClickToCall(ClickToCall::new(plan)))
     }
 
+    /// A contact-centre call.
+    pub fn centre(plan: centre::Plan) -> Self {
+        Self::new(Program::Centre(Box::new(centre::Centre::new(plan))))
+    }
+
+    /// What a contact-centre call's flows have collected.
+    pub fn variables(&self) -> Option<&crate::campaign::Variables> {
+        match &self.program {
+            Program::Centre(program) => Some(program.variables()),
+            Program::Notice(_) | Program::ClickToCall(_) => None,
+        }
+    }
+
     fn new(program: Program) -> Self {
         Self { core: Core::default(), program, is_over: false }
     }
 
     /// Applies an input, and returns what to do.
     pub fn handle(&mut self, now: Micros, input: Input) -> Vec<Output> {
-        if let Some(event) = self.core.handle(now, input) {
+        if let Input::Centre(message) = input {
+            self.core.effects.now = now;
+            if let Program::Centre(program) = &mut self.program {
+                program.on_message(*message, &mut self.core);
+            }
+        } else if let Some(event) = self.core.handle(now, input) {
             match &mut self.program {
                 Program::Notice(program) => program.on(event, &mut self.core),
                 Program::ClickToCall(program) => program.on(event, &mut self.core),
+                Program::Centre(program) => program.on(event, &mut self.core),
             }
         }
         if !self.is_over
@@ -78,6 +99,7 @@ impl Conversation {
             let summary = match &self.program {
                 Program::Notice(program) => program.summary(),
                 Program::ClickToCall(program) => program.summary(&legs),
+                Program::Centre(program) => program.summary(),
             };
             self.core.finish(summary, legs);
         }
@@ -90,6 +112,7 @@ impl Conversation {
             _ if self.core.is_ending() => ConversationPhase::Ending,
             Program::Notice(_) => ConversationPhase::Callee,
             Program::ClickToCall(program) => program.phase(),
+            Program::Centre(program) => program.phase(),
         }
     }
 

@@ -92,6 +92,8 @@ pub enum Output {
     NotAdded(AddRefusal),
     /// The conversation is over: write the record. Comes exactly once, and last.
     Finished(Outcome),
+    /// Of contact-centre calls only.
+    Centre(Box<super::centre::Effect>),
 }
 
 /// What is played.
@@ -120,12 +122,27 @@ pub enum Segment {
     HoldMusic,
     /// `lastMinVoice` or its default.
     LastMinute,
+    /// A prompt of a flow or queue.
+    Prompt,
+    /// A queue's music.
+    QueueMusic,
+    /// A short tone.
+    Beep,
+    /// All agents are busy.
+    AgentsBusy,
+    /// The queue is closed.
+    Closed,
+    /// The call-back is confirmed.
+    CallBackPromised,
 }
 
 impl Segment {
     /// Whether it begins anew at its end, until it is stopped or replaced.
     pub const fn repeats(self) -> bool {
-        matches!(self, Self::RingbackTone | Self::RingbackVoice | Self::HoldMusic)
+        matches!(
+            self,
+            Self::RingbackTone | Self::RingbackVoice | Self::HoldMusic | Self::QueueMusic
+        )
     }
 }
 
@@ -187,6 +204,8 @@ pub enum HangUpWhy {
     MediaLost,
     /// A fault of ours, or shutdown.
     PlatformFault,
+    /// Another agent took the call.
+    AnsweredElsewhere,
 }
 
 impl HangUpWhy {
@@ -200,6 +219,7 @@ impl HangUpWhy {
             Self::Requested => "requested",
             Self::OtherPartyLeft => "other_party_left",
             Self::MediaLost => "media_lost",
+            Self::AnsweredElsewhere => "answered_elsewhere",
             Self::PlatformFault => "platform_fault",
         }
     }

@@ -5,7 +5,7 @@ use std::fmt;
 /// published call record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(transparent)]
-pub struct Party(pub u8);
+pub struct Party(pub u16);
 
 /// Why a leg is in its conversation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -25,6 +25,8 @@ impl Party {
     pub const CALLER: Self = Self(0);
     /// Whom the caller is connected to. When the callee leaves, the conversation is over.
     pub const CALLEE: Self = Self(1);
+    /// The most legs in one conversation.
+    pub const MAX_LEGS: u16 = 1_000;
 }
 
 impl fmt::Display for Party {

@@ -39,6 +39,7 @@ fn kind(kind: EndKind) -> Words {
             ("会话过期，对端已失联", "the session expired: the peer is gone")
         }
         EndKind::Refused => ("未获放行，没有拨号", "not let through: nothing was dialled"),
+        EndKind::RemoteCancel => ("主叫在接听前挂机", "the caller hung up before the answer"),
         EndKind::NoRoom => ("平台繁忙，没有拨号", "the platform had no room: nothing was dialled"),
         EndKind::EngineFault => ("通话引擎故障", "a fault of the call engine"),
     };

@@ -36,6 +36,35 @@ pub fn title(body: &EventBody) -> Words {
             let n = u32::from(*attempt) + 1;
             Words::new(format!("拨号（第 {n} 条线路）"), format!("dialling (trunk {n})"))
         }
+        EventBody::Received { to } => {
+            Words::new(format!("来电，被叫 {to}"), format!("inbound call to {to}"))
+        }
+        EventBody::FlowStep { flow, version, step } => Words::new(
+            format!("流程 {flow}（版本 {version}）：步骤 {step}"),
+            format!("flow {flow} (version {version}): step {step}"),
+        ),
+        EventBody::MenuKey { key, is_valid: true } => {
+            Words::new(format!("按键 {key}"), format!("key {key}"))
+        }
+        EventBody::MenuKey { key, is_valid: false } => {
+            Words::new(format!("无效按键 {key}"), format!("invalid key {key}"))
+        }
+        EventBody::AskFailed { why } => Words::new(
+            format!("业务系统请求失败：{why}"),
+            format!("back-end request failed: {why}"),
+        ),
+        EventBody::QueueEntered { queue, priority } => Words::new(
+            format!("进入队列 {queue}，优先级 {priority}"),
+            format!("entered queue {queue} with priority {priority}"),
+        ),
+        EventBody::Routed(decision) => super::centre::decision(decision),
+        EventBody::QueueLeft { queue, exit, wait_ms } => {
+            super::centre::exit(queue, *exit, *wait_ms)
+        }
+        EventBody::AgentAction { agent, action } => super::centre::action(agent, action),
+        EventBody::RoutingStopped => {
+            Words::new("跳转或呼叫次数超过上限", "too many routing hops or legs")
+        }
         EventBody::Trying => Words::new("线路已接收（100）", "taken by the trunk (100)"),
         EventBody::Ringing { code, early_media } => {
             let (zh, en) =
@@ -146,6 +175,13 @@ pub const fn sign(body: &EventBody) -> char {
         EventBody::Dialling { .. } => '→',
         EventBody::Ringing { .. } => '☎',
         EventBody::Answered => '✓',
+        EventBody::Received { .. } => '☎',
+        EventBody::MenuKey { .. } | EventBody::AgentAction { .. } => '⌨',
+        EventBody::FlowStep { .. }
+        | EventBody::QueueEntered { .. }
+        | EventBody::QueueLeft { .. }
+        | EventBody::Routed(_) => '·',
+        EventBody::AskFailed { .. } | EventBody::RoutingStopped => '✗',
         EventBody::PlayStarted { .. }
         | EventBody::PlayFinished { .. }
         | EventBody::VoiceStarted { .. }
@@ -166,6 +202,7 @@ const fn hang_up(why: HangUpWhy) -> (&'static str, &'static str) {
         HangUpWhy::MaxDuration => ("达到最大时长", "longest call reached"),
         HangUpWhy::Requested => ("应要求", "as asked"),
         HangUpWhy::OtherPartyLeft => ("另一方已离开", "the other party left"),
+        HangUpWhy::AnsweredElsewhere => ("其他坐席已接听", "another agent answered"),
         HangUpWhy::MediaLost => ("无媒体流", "nothing is heard of it"),
         HangUpWhy::PlatformFault => ("平台原因", "for a reason of the platform's"),
     }
@@ -183,6 +220,12 @@ const fn voice(what: Segment) -> (&'static str, &'static str) {
         Segment::FailVoice => ("呼叫失败音", "the voice of a failed call"),
         Segment::CallerVoice => ("主叫提示音", "the caller's prompt"),
         Segment::CalleeVoice => ("被叫提示音", "the callee's prompt"),
+        Segment::Prompt => ("提示音", "a prompt"),
+        Segment::QueueMusic => ("排队音乐", "queue music"),
+        Segment::Beep => ("提示声", "a beep"),
+        Segment::AgentsBusy => ("坐席全忙提示", "the busy message"),
+        Segment::Closed => ("非工作时间提示", "the closed message"),
+        Segment::CallBackPromised => ("回呼确认提示", "the call-back confirmation"),
         Segment::HoldMusic => ("等待音乐", "music"),
         Segment::LastMinute => ("最后一分钟提示音", "that a minute is left"),
     }

@@ -1,6 +1,7 @@
 //! What happened, in words for people: Chinese and English, said in one place for the terminal, the
 //! timeline and the overview.
 
+mod centre;
 mod ending;
 mod event;
 mod rule;

@@ -155,6 +155,7 @@ pub(super) async fn finished(world: &World, sid: &str) {
         termination: None,
         figures: None,
         rule: None,
+        info: None,
     };
     let facts = ConversationFacts {
         attempt: attempt.clone(),

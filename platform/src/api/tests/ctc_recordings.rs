@@ -16,7 +16,8 @@ use super::world::{ACCOUNT, APPID, Got, OTHER, OTHER_TOKEN, TENANTS, TOKEN, Worl
 pub(super) async fn recorded(world: &World) -> (String, String) {
     let (account, application) = (AccountId::new(ACCOUNT), ApplicationId::new(APPID));
     let conversation = ConversationId::new("CV1");
-    let place = recordings::begin(&world.app, &account, &application, &conversation).await.unwrap();
+    let place =
+        recordings::begin(&world.app, &account, &application, &conversation, None).await.unwrap();
     let bytes: Vec<u8> = (0..1_000_u16).map(|n| n as u8).collect();
     std::fs::write(&place.file, &bytes).unwrap();
     let end = End { duration_ms: 14_000, octets: 1_000, lost_ms: 0, failure: None };

@@ -43,9 +43,8 @@ pub(crate) fn termination(ended: &engine::Termination) -> Termination {
         kind: match ended.kind {
             engine::TerminationKind::Rejected => EndKind::Rejected,
             engine::TerminationKind::NoReply => EndKind::NoReply,
-            engine::TerminationKind::Cancelled | engine::TerminationKind::RemoteCancel => {
-                EndKind::Cancelled
-            }
+            engine::TerminationKind::Cancelled => EndKind::Cancelled,
+            engine::TerminationKind::RemoteCancel => EndKind::RemoteCancel,
             engine::TerminationKind::CancelledAfterAnswer => EndKind::CancelledAfterAnswer,
             engine::TerminationKind::LocalBye => EndKind::LocalBye,
             engine::TerminationKind::RemoteBye => EndKind::RemoteBye,
@@ -97,6 +96,7 @@ pub(crate) fn hang_up(why: HangUpWhy) -> engine::HangUpWhy {
         HangUpWhy::RingTimeout => engine::HangUpWhy::RingTimeout,
         HangUpWhy::NoReply => engine::HangUpWhy::NoReply,
         HangUpWhy::MaxDuration => engine::HangUpWhy::MaxDuration,
+        HangUpWhy::AnsweredElsewhere => engine::HangUpWhy::AnsweredElsewhere,
         HangUpWhy::Requested => engine::HangUpWhy::Requested,
         HangUpWhy::OtherPartyLeft => engine::HangUpWhy::OtherPartyLeft,
         // In case that it still hears us: all has been said.

@@ -74,7 +74,7 @@ async fn close(
     }
     let legs = rows
         .iter()
-        .zip(0..=u8::MAX)
+        .zip(0..=u16::MAX)
         .map(|(row, party)| leg(&context.app, row, Party(party), reaped, now));
     let legs: Vec<LegRecord> = legs.collect();
     if let Some(listener) = &listener {
@@ -255,6 +255,7 @@ fn status(leg: &LegRecord, status: CallStatus, at: Micros, seq: u32) -> LegStatu
         line: leg.line.clone(),
         shown: leg.shown.clone(),
         is_called: leg.role != Role::Caller,
+        is_inbound: leg.info.as_ref().is_some_and(|info| info.is_inbound),
         status,
         at,
         cause: is_over.then_some(leg.cause),

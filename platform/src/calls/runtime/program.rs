@@ -50,6 +50,10 @@ pub(super) async fn load(
         let request =
             request.ok_or_else(|| AppError::new(INTERNAL).with_detail("the request is missing"))?;
         match request.accepted.kind {
+            // These bypass the dispatcher.
+            RequestKind::Inbound | RequestKind::Agent | RequestKind::Queue => {
+                Err(AppError::new(INTERNAL))
+            }
             RequestKind::Click => click_to_call(app, row, passed, &request).map(Ok),
             RequestKind::Notice
             | RequestKind::Captcha

@@ -98,7 +98,7 @@ impl Task<'_> {
         let (account, application) = (queued.account.clone(), queued.application.clone());
         let conversation = queued.conversation_id.clone();
         self.recorder = Recorder::Beginning(tokio::spawn(async move {
-            recordings::begin(&app, &account, &application, &conversation).await
+            recordings::begin(&app, &account, &application, &conversation, None).await
         }));
     }
 

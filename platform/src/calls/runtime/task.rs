@@ -199,7 +199,7 @@ impl<'a> Task<'a> {
         if matches!(event.kind, EventKind::Recorded { .. }) {
             return self.recorded(at, event.kind);
         }
-        let mut legs = self.legs.iter_mut().zip((0..=u8::MAX).map(Party));
+        let mut legs = self.legs.iter_mut().zip((0..=u16::MAX).map(Party));
         let Some((leg, party)) = legs.find(|(leg, _)| leg.id == event.leg) else { return };
         if let Some(trunk) = leg.trunk() {
             self.context.monitor.watch(&trunk.name, at, &event.kind, leg.is_answered);
@@ -271,6 +271,7 @@ impl<'a> Task<'a> {
             Output::NotAdded(refusal) => {
                 let _ = self.pending.take().expect("it was proposed").reply.send(Err(refusal));
             }
+            Output::Centre(_) => {}
             Output::Finished(outcome) => return Ok(Some(outcome)),
         }
         Ok(None)
@@ -293,6 +294,7 @@ impl<'a> Task<'a> {
             line: leg.caller_id(),
             shown: leg.row.to_shown.clone(),
             is_called: leg.role != Role::Caller,
+            is_inbound: leg.row.info.as_ref().is_some_and(|info| info.is_inbound),
             status,
             at,
             cause: outcome.as_ref().map(|outcome| outcome.cause),

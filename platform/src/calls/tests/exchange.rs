@@ -225,6 +225,7 @@ impl Exchange {
             deadline_at: now.plus_ms(30_000),
             rule: None,
             created_at: now,
+            info: None,
         };
         let writer = self.rig.app.store().writer();
         let stored = writer.write(Lane::Live, move |tx| {

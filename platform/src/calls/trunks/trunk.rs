@@ -75,7 +75,7 @@ pub(crate) fn plan(trunk: &Trunk) -> TrunkPlan {
             user: register.user.clone(),
             expires_s: register.expires_s,
         }),
-        accept_from: Vec::new(),
+        accept_from: trunk.accept_from.iter().map(|range| range.parts()).collect(),
         probe_every: trunk.probe_s.map(|seconds| Duration::from_secs(u64::from(seconds))),
     }
 }

@@ -16,6 +16,7 @@ use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect,
 };
 use serde_json::Value;
+use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 
 pub(crate) use finish::end_all;
@@ -24,8 +25,8 @@ pub use held::{Load, held, load, of_live_conversation};
 pub use live::under_way_to;
 use outlook::Outlook;
 pub use progress::{
-    Invite, insert_invited, insert_undialled, mark_answered, mark_cancelled, mark_confirmed,
-    mark_invited, mark_left, mark_ringing, mark_to_end,
+    Invite, insert_invited, insert_started, insert_undialled, mark_answered, mark_cancelled,
+    mark_confirmed, mark_invited, mark_left, mark_ringing, mark_to_end, set_info,
 };
 
 use crate::{
@@ -111,6 +112,8 @@ pub struct NewAttempt {
     pub rule: Option<String>,
     /// When it was queued.
     pub created_at: Micros,
+    /// Present on the legs of contact-centre calls.
+    pub info: Option<LegInfo>,
 }
 
 /// A stored attempt.
@@ -149,6 +152,13 @@ pub struct Attempt {
     pub cancelled_at: Option<Micros>,
 }
 
+impl NewAttempt {
+    /// Whether its conversation can have several legs.
+    pub fn has_legs(&self) -> bool {
+        self.lane == AttemptLane::Talk || self.info.is_some()
+    }
+}
+
 impl TryFrom<Model> for Attempt {
     type Error = StoreError;
 
@@ -184,6 +194,7 @@ impl TryFrom<Model> for Attempt {
                 deadline_at: Micros(row.deadline_at),
                 rule: row.rule,
                 created_at: Micros(row.created_at),
+                info: row.info.and_then(|info| serde_json::from_value(info).ok()),
             },
             state,
             node: row.node,
@@ -211,7 +222,7 @@ fn read_all(rows: Vec<Model>) -> Result<Vec<Attempt>, StoreError> {
 /// # Errors
 /// [`StoreError::Conflict`] where a call identifier is taken or the request is not there.
 pub async fn insert(tx: &impl ConnectionTrait, new: &[NewAttempt]) -> Result<(), StoreError> {
-    // A statement takes 32,766 parameters on SQLite, and a row has 26.
+    // A statement takes 32,766 parameters on SQLite, and a row has 27.
     for part in new.chunks(BULK_ROWS) {
         Entity::insert_many(part.iter().map(row)).exec_without_returning(tx).await?;
     }
@@ -246,6 +257,7 @@ fn row(new: &NewAttempt) -> ActiveModel {
         rule: Set(new.rule.clone()),
         created_at: Set(new.created_at.0),
         left_as: Set(None),
+        info: Set(new.info.as_ref().map(|info| serde_json::json!(info))),
         cancelled_at: Set(None),
     }
 }

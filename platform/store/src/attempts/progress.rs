@@ -3,6 +3,7 @@ use sea_orm::{
     UpdateMany, sea_query::Expr,
 };
 use serde_json::Value;
+use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, ConversationId, Micros, NodeNumber, RequestId};
 
 use super::{AttemptState, NewAttempt};
@@ -252,4 +253,41 @@ async fn one(
     } else {
         Err(StoreError::Conflict(format!("attempt {id} is not {needed}")))
     }
+}
+
+/// Stores a leg that bypasses the dispatcher. It counts as invited, so recovery never dials it.
+pub async fn insert_started(
+    tx: &impl ConnectionTrait,
+    new: &NewAttempt,
+    (node, lease_until): (NodeNumber, Micros),
+    trunk: Option<String>,
+    dialog: Option<Value>,
+) -> Result<super::Attempt, StoreError> {
+    let row = ActiveModel {
+        state: Set(AttemptState::Invited as i16),
+        node: Set(Some(node.to_string())),
+        lease_until: Set(Some(lease_until.0)),
+        invited_at: Set(Some(new.created_at.0)),
+        trunk: Set(trunk),
+        dialog: Set(dialog),
+        ..super::row(new)
+    };
+    Entity::insert(row).exec_with_returning(tx).await?.try_into()
+}
+
+/// Updates a contact-centre leg's role and queue.
+pub async fn set_info(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: i64,
+    info: &LegInfo,
+) -> Result<(), StoreError> {
+    one(
+        tx,
+        account,
+        id,
+        Entity::update_many().col_expr(Column::Info, Expr::value(serde_json::json!(info))),
+        "stored",
+    )
+    .await
 }

@@ -17,6 +17,8 @@ pub enum UrlSource {
     Cdr,
     /// `recording_url`
     Recording,
+    /// `agent_url`
+    Agent,
 }
 
 impl UrlSource {
@@ -25,12 +27,13 @@ impl UrlSource {
             Self::Notice => "notice_url",
             Self::Status => "status_url",
             Self::Cdr => "cdr_url",
+            Self::Agent => "agent_url",
             Self::Recording => "recording_url",
         }
     }
 
     pub(super) fn parse(text: &str) -> Option<Self> {
-        let all = [Self::Notice, Self::Status, Self::Cdr, Self::Recording];
+        let all = [Self::Notice, Self::Status, Self::Cdr, Self::Recording, Self::Agent];
         all.into_iter().find(|source| source.as_str() == text)
     }
 }

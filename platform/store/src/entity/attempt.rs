@@ -34,6 +34,7 @@ pub(crate) struct Model {
     pub(crate) created_at: i64,
     pub(crate) left_as: Option<Json>,
     pub(crate) cancelled_at: Option<i64>,
+    pub(crate) info: Option<Json>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

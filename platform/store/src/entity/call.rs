@@ -34,6 +34,7 @@ pub(crate) struct Model {
     pub(crate) hangup_reason: Option<String>,
     pub(crate) agent: Option<String>,
     pub(crate) queue: Option<String>,
+    pub(crate) role: Option<String>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

@@ -30,6 +30,7 @@ mod m20261223_000024_delivery_order;
 mod m20261223_000025_campaign_retries;
 mod m20261224_000026_cdr_agents;
 mod m20261225_000027_callback_urls;
+mod m20261225_000028_contact_centre;
 mod table;
 
 /// An arbitrary number that every Yunling process locks while it migrates on PostgreSQL.
@@ -65,6 +66,7 @@ impl MigratorTrait for Migrator {
             Box::new(m20261223_000025_campaign_retries::Migration),
             Box::new(m20261224_000026_cdr_agents::Migration),
             Box::new(m20261225_000027_callback_urls::Migration),
+            Box::new(m20261225_000028_contact_centre::Migration),
         ]
     }
 }

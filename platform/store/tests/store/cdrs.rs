@@ -28,7 +28,7 @@ fn leg(like: &Cdr, seq: u8, to: &str, start_ms: i64) -> Cdr {
         to_number: to.to_owned(),
         started_at,
         ended_at: started_at.plus_ms(20_000),
-        leg: seq,
+        leg: seq.into(),
         ..like.clone()
     }
 }

@@ -56,6 +56,7 @@ pub(crate) fn attempt(account: &str, name: &str) -> NewAttempt {
         deadline_at: NOON.plus_ms(30_000),
         rule: Some("allowed".to_owned()),
         created_at: NOON,
+        info: None,
     }
 }
 
@@ -138,6 +139,7 @@ pub(crate) fn ending(attempt: &Attempt) -> Ending {
             hangup_reason: None,
             agent: None,
             queue: None,
+            role: None,
         }],
         conversation: Some(NewConversation {
             id: queued.conversation_id.clone(),

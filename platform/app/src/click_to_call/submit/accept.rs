@@ -92,6 +92,7 @@ pub(super) async fn store(
         deadline_at: now.plus_ms(WAITS_MS),
         rule: Some(passed.rule.to_owned()),
         created_at: now,
+        info: None,
     };
     let spec = ClickSpec {
         caller: passed.caller,

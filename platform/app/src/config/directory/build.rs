@@ -40,6 +40,7 @@ pub(crate) struct Ingredients<'a> {
     pub(crate) zone: chrono_tz::Tz,
     /// For accounts that name none.
     pub(crate) queue_max_len: u32,
+    pub(crate) revisions: super::centre::Revisions,
 }
 
 pub(crate) fn build(docs: &[StoredDoc], ingredients: Ingredients<'_>) -> Directory {
@@ -72,6 +73,7 @@ pub(crate) fn build(docs: &[StoredDoc], ingredients: Ingredients<'_>) -> Directo
         };
         directory.accounts.insert(id, Arc::new(account));
     }
+    super::centre::add(&mut directory, docs, &ingredients.revisions, ingredients.keyring);
     for user in of_kind(docs, ResourceKind::User).filter_map(user) {
         directory.users.entry(Arc::clone(&user.email)).or_default().push(Arc::new(user));
     }
@@ -221,6 +223,8 @@ fn account(
         caller_id_pools: children.caller_id_pools.remove(id.as_str()).unwrap_or_default(),
         agent_phones: children.agent_phones.remove(id.as_str()).unwrap_or_default(),
         applications: applications.collect(),
+        routing: Arc::default(),
+        agent_secrets: HashMap::new(),
     }
 }
 
@@ -251,6 +255,9 @@ fn application(
         notice_url: url(&doc.notice_url),
         status_url: url(&doc.status_url),
         cdr_url: url(&doc.cdr_url),
+        inbound_url: url(&doc.inbound_url),
+        agent_url: url(&doc.agent_url),
+        record_agent_calls: doc.record_agent_calls.unwrap_or(true),
         recording_url: url(&doc.recording_url),
         recording_keep_days: doc.recording_keep_days.map(|days| days.get()),
         recording_link_s: doc.recording_link_s.map(|seconds| seconds.get()),
@@ -308,6 +315,7 @@ fn trunk(stored: &StoredDoc, keyring: &Keyring) -> Option<Trunk> {
         register,
         probe_s: Some(doc.probe_s.map_or(USUAL_PROBE_S, |probe| probe.get())).filter(|s| *s > 0),
         tls: doc.tls,
+        accept_from: doc.accept_from.iter().flatten().map(|range| range.0).collect(),
         from_domain: doc.from_domain.as_ref().map(ToString::to_string),
         session_timer: doc.session_timer,
         reliable: doc.reliable.unwrap_or(ReliableName::Supported),
@@ -330,7 +338,7 @@ fn webhook_secrets(stored: &StoredDoc, keyring: &Keyring) -> Vec<WebhookSecret> 
 }
 
 /// The sealed secrets of a document that can be opened, the newest first.
-fn opened(stored: &StoredDoc, name: SecretName, keyring: &Keyring) -> Vec<Plain> {
+pub(super) fn opened(stored: &StoredDoc, name: SecretName, keyring: &Keyring) -> Vec<Plain> {
     let Some(StoredSecret::Sealed { active }) = stored.secrets.get(&name) else {
         return Vec::new();
     };

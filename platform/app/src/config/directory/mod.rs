@@ -4,12 +4,14 @@
 mod agent_phones;
 mod allowed_addresses;
 mod build;
+mod centre;
 mod media_cache;
 mod model;
 mod read;
 
 pub use agent_phones::AgentPhones;
 pub use allowed_addresses::AllowedAddresses;
+pub use centre::{AgentSecrets, InboundNumber, compile};
 pub use media_cache::{Audio, MediaCache};
 pub use model::{
     Account, Application, Credential, CredentialKind, MediaRef, RegisterAs, Trunk, TrunkLogin, User,
@@ -19,6 +21,7 @@ pub(crate) use read::{current_rows, read, stored_version};
 use crate::secrets::TokenHash;
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
+use yunling_domain::Number;
 use yunling_domain::policy::RouteTable;
 use yunling_domain::{AccountId, ApplicationId};
 use yunling_store::trunk_states::Draining;
@@ -34,6 +37,8 @@ pub struct Directory {
     trunks: BTreeMap<Arc<str>, Arc<Trunk>>,
     draining: BTreeMap<Arc<str>, Draining>,
     routes: RouteTable,
+    inbound_numbers: HashMap<Number, (AccountId, InboundNumber)>,
+    application_owners: HashMap<String, AccountId>,
 }
 
 impl Directory {
@@ -118,5 +123,16 @@ impl Directory {
     /// Which trunks carry calls to which numbers.
     pub fn routes(&self) -> &RouteTable {
         &self.routes
+    }
+
+    /// An inbound number and its account.
+    pub fn inbound_number(&self, number: &Number) -> Option<(&Arc<Account>, &InboundNumber)> {
+        let (account, did) = self.inbound_numbers.get(number)?;
+        Some((self.accounts.get(account)?, did))
+    }
+
+    /// The account that an application sid belongs to.
+    pub fn owner_of(&self, application: &str) -> Option<&Arc<Account>> {
+        self.accounts.get(self.application_owners.get(application)?)
     }
 }

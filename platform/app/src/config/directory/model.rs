@@ -3,6 +3,7 @@ use crate::config::documents::{
     CodecName, IdentityName, ReliableName, Role, SessionTimerDoc, TlsDoc, TrunkTransport,
 };
 use crate::config::scope::Scope;
+use crate::config::settings::Cidr;
 use crate::secrets::{PasswordHash, Plain, WebhookSecret};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;
@@ -39,6 +40,10 @@ pub struct Account {
     pub cdr_keep_days: Option<u32>,
     /// Its applications.
     pub applications: HashMap<ApplicationId, Arc<Application>>,
+    /// Its flows, queues, agents and schedules.
+    pub routing: Arc<yunling_domain::centre::Routing>,
+    /// Its agents' passwords, by agent number.
+    pub agent_secrets: HashMap<String, super::AgentSecrets>,
 }
 
 impl Account {
@@ -93,6 +98,12 @@ pub struct Application {
     pub webhook_secrets: Vec<WebhookSecret>,
     /// Its media library, by name.
     pub media: BTreeMap<String, MediaRef>,
+    /// Steers calls to inbound numbers without a destination.
+    pub inbound_url: Option<Arc<str>>,
+    /// Receives agent events.
+    pub agent_url: Option<Arc<str>>,
+    /// Whether to record contact-centre calls outside queues.
+    pub record_agent_calls: bool,
 }
 
 /// A file of a media library.
@@ -178,6 +189,8 @@ pub struct Trunk {
     pub identity: IdentityName,
     /// Codecs to offer, best first.
     pub codecs: Vec<CodecName>,
+    /// Further sources of inbound calls.
+    pub accept_from: Vec<Cidr>,
 }
 
 impl Trunk {

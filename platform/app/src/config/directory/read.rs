@@ -1,6 +1,7 @@
 //! Reading what a snapshot is made of.
 
 use super::build::{Ingredients, build};
+use super::centre::Revisions;
 use super::{AllowedAddresses, Credential, CredentialKind, Directory};
 use crate::App;
 use crate::config::scope::Scope;
@@ -17,21 +18,35 @@ pub(crate) async fn stored_version(app: &App) -> Result<i64, StoreError> {
 /// Every stored resource that this release understands, and the version that they are of (or an
 /// older one: a change in between is then seen as one more).
 pub(crate) async fn current_rows(app: &App) -> Result<(i64, Vec<StoredDoc>), StoreError> {
+    let (version, docs, _) = rows(app).await?;
+    Ok((version, docs))
+}
+
+async fn rows(app: &App) -> Result<(i64, Vec<StoredDoc>, Revisions), StoreError> {
     let reader = app.store().reader();
     let version = resources::config_version(reader).await?;
     let rows = resources::load_all(reader).await?;
+    let revisions = rows
+        .iter()
+        .map(|row| {
+            (
+                (row.kind.clone(), row.account_sid.clone(), row.key.clone()),
+                (row.version, row.updated_at),
+            )
+        })
+        .collect();
     let docs = rows.into_iter().filter_map(|row| {
         let columns = (row.kind.as_str(), row.account_sid, row.key);
         StoredDoc::from_columns(columns, row.doc, row.applied, &row.owner)
             .inspect_err(|error| tracing::error!(%error, "a stored resource is left out"))
             .ok()
     });
-    Ok((version, docs.collect()))
+    Ok((version, docs.collect(), revisions))
 }
 
 /// A fresh snapshot.
 pub(crate) async fn read(app: &App) -> Result<Directory, StoreError> {
-    let (version, docs) = current_rows(app).await?;
+    let (version, docs, revisions) = rows(app).await?;
     let credentials = credentials::platform_side::load_valid(app.store().reader()).await?;
     let draining = trunk_states::draining(app.store().reader()).await?;
     let ingredients = Ingredients {
@@ -39,6 +54,7 @@ pub(crate) async fn read(app: &App) -> Result<Directory, StoreError> {
         draining,
         credentials: credentials.iter().filter_map(credential).collect(),
         keyring: app.keyring(),
+        revisions,
         zone: app.settings().zone.0,
         queue_max_len: app.settings().calls.queue_max_len,
     };

@@ -46,6 +46,8 @@ document! {
         pub auto_answer: Option<bool>,
         /// The caller ID that callees see when he calls; absent: the application's first.
         pub caller_id: Option<Parsed<LineNumber>>,
+        /// A pool to choose the caller ID from. Takes precedence over `caller_id`.
+        pub caller_id_pool: Option<Parsed<Name>>,
         /// The queues whose calls he takes, each with the round in which he is asked: the second only
         /// where nobody of the first is free.
         pub queues: Option<BTreeMap<Parsed<Name>, Within<1, 10>>>,
@@ -124,6 +126,11 @@ impl Document for AgentDoc {
         applications
             .map(|sid| (ResourceKind::Application, sid.to_string()))
             .chain(queues.map(|queue| (ResourceKind::Queue, queue.to_string())))
+            .chain(
+                self.caller_id_pool
+                    .iter()
+                    .map(|pool| (ResourceKind::CallerIdPool, pool.to_string())),
+            )
             .chain(self.user.iter().map(|user| (ResourceKind::User, user.to_string())))
             .chain(self.caller_id.iter().map(|id| (ResourceKind::CallerId, id.to_string())))
             .collect()

@@ -48,6 +48,12 @@ document! {
         pub recording_keep_days: Option<Positive>,
         /// How long a recording's link holds, seconds; absent: as the node says.
         pub recording_link_s: Option<Positive>,
+        /// Asked where to send a call to an inbound number that has no `to`.
+        pub inbound_url: Option<Parsed<CallbackUrl>>,
+        /// Receives agents' status and call events. Default: none are sent.
+        pub agent_url: Option<Parsed<CallbackUrl>>,
+        /// Whether to record forwarded calls and agent calls outside queues. Default: true.
+        pub record_agent_calls: Option<bool>,
         /// Its media library.
         #[serde(default, skip_serializing)]
         pub media: Vec<MediaFile>,

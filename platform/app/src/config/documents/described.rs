@@ -8,6 +8,7 @@ use super::{
     QueueDoc, RegisterUser, RouteDoc, ScheduleDoc, SecretField, Sid, TrunkDoc, TrunkUri, UserDoc,
     WebOrigin, Within,
 };
+use crate::config::settings::Cidr;
 use crate::config::yaml::{Parsed, Text, Zone};
 use chrono::NaiveDate;
 use serde_json::{Map, Value, json};
@@ -268,6 +269,7 @@ scalars! {
     FromDomain = { "type": "string" };
     Authorities = { "type": "string" };
     CertificateFingerprint = { "type": "string" };
+    Cidr = { "type": "string" };
     Prefix = { "type": "string" };
     AgentNumber = { "type": "string", "pattern": "^[0-9]{2,12}$" };
     PressedKey = { "type": "string", "pattern": "^[0-9*#]$" };

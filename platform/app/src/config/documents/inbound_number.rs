@@ -16,6 +16,10 @@ document! {
         pub application: Parsed<Sid>,
         /// Where its calls go; absent: the application's back end is told and steers them.
         pub to: Option<DestinationDoc>,
+        /// A pool to choose the caller ID of outgoing legs from. Default: show this number.
+        pub caller_id_pool: Option<Parsed<Name>>,
+        /// Whether to mask callers' numbers in callbacks, events and records. Default: false.
+        pub mask_numbers: Option<bool>,
     }
 }
 
@@ -37,6 +41,11 @@ impl Document for InboundNumberDoc {
         trunks
             .map(|trunk| (ResourceKind::Trunk, trunk.to_string()))
             .chain([(ResourceKind::Application, self.application.to_string())])
+            .chain(
+                self.caller_id_pool
+                    .iter()
+                    .map(|pool| (ResourceKind::CallerIdPool, pool.to_string())),
+            )
             .chain(self.to.as_ref().and_then(DestinationDoc::reference))
             .collect()
     }

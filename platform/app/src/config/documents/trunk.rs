@@ -3,6 +3,7 @@ use super::initial::{Initial, SecretField};
 use super::{
     FromDomain, Name, Positive, SessionTimerDoc, TlsDoc, TrunkTransport, TrunkUri, Within,
 };
+use crate::config::settings::Cidr;
 use crate::config::yaml::{Parsed, Text};
 use std::path::PathBuf;
 use yunling_domain::NumberFormat;
@@ -54,6 +55,8 @@ document! {
         pub identity: Option<IdentityName>,
         /// Codecs to offer, best first; absent: pcma, pcmu.
         pub codecs: Option<Vec<CodecName>>,
+        /// Further addresses or CIDR ranges that may send inbound calls, besides `uri`.
+        pub accept_from: Option<Vec<Parsed<Cidr>>>,
         /// Whether calls may take it; absent: yes.
         pub enabled: Option<bool>,
     }

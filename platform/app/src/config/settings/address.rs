@@ -22,6 +22,11 @@ impl Cidr {
     pub fn covers(&self, other: &Self) -> bool {
         self.0.contains(&other.0)
     }
+
+    /// The network address and the prefix length.
+    pub fn parts(&self) -> (IpAddr, u8) {
+        (self.0.network(), self.0.prefix_len())
+    }
 }
 
 impl fmt::Display for Cidr {

@@ -26,20 +26,27 @@ pub(super) fn records(
     let call = |leg: &LegRecord| {
         // Naming the agent would reveal a masked number.
         let phones = account.filter(|_| !is_hidden(leg)).map(|account| &account.agent_phones);
+        let call = cdr(row, leg, request.kind);
         Cdr {
             bye_type: Some(ending.bye_type),
             hangup_reason: Some(leg.hangup_reason.to_owned()),
-            agent: phones.and_then(|phones| Some(phones.agent_at(&leg.number)?.to_string())),
-            ..cdr(row, leg, request.kind)
+            agent: call.agent.clone().or_else(|| Some(phones?.agent_at(&leg.number)?.to_string())),
+            ..call
         }
     };
     let calls: Vec<Cdr> = facts.legs.iter().map(call).collect();
 
     let shown =
         |leg: &LegRecord| if is_hidden(leg) { masked(&leg.shown) } else { leg.shown.clone() };
-    let numbers: Vec<_> = facts.legs.iter().map(|leg| (national(&leg.line), shown(leg))).collect();
+    let from = |leg: &LegRecord| match facts.is_masked
+        && leg.info.as_ref().is_some_and(|info| info.is_inbound)
+    {
+        true => masked(&national(&leg.line)),
+        false => national(&leg.line),
+    };
+    let numbers: Vec<_> = facts.legs.iter().map(|leg| (from(leg), shown(leg))).collect();
     let legs = calls.iter().zip(&numbers).map(|(call, (from, to))| leg_facts(call, from, to));
-    let body = CdrCallback::new(&CdrFacts {
+    let body = CdrFacts {
         account: row.account.as_str(),
         application: row.application.as_str(),
         conversation: row.conversation_id.as_str(),
@@ -50,7 +57,11 @@ pub(super) fn records(
         hangup_reason,
         legs: legs.collect(),
         zone: account.map_or(app.settings().zone.0, |account| account.zone),
-    });
+    };
+    let body = match request.kind {
+        yunling_store::RequestKind::Click => CdrCallback::new(&body).to_json(),
+        kind => body.into_record(request.id.as_str(), kind.as_str()).to_json(),
+    };
     let application = directory.application(&row.account, &row.application).map(AsRef::as_ref);
     let target = urls::resolve(&request.urls, UrlSource::Cdr, application);
     let callback = target.map(|(url, url_source)| NewDelivery {
@@ -58,10 +69,10 @@ pub(super) fn records(
         application: row.application.clone(),
         conversation_id: Some(row.conversation_id.clone()),
         seq: facts.seq,
-        kind: "click.cdr".to_owned(),
+        kind: format!("{}.cdr", request.kind.as_str()),
         url,
         url_source,
-        body: body.to_json(),
+        body,
         created_at: facts.ended_at(),
     });
     let result = RequestResult::ClickToCall(Talk {

@@ -3,6 +3,8 @@
 use crate::recordings::RecordingFacts;
 use std::sync::Arc;
 use yunling_domain::call_cause::CallCause;
+use yunling_domain::centre::PhoneType;
+use yunling_domain::conversation::centre::{LegInfo, LegRole};
 use yunling_domain::conversation::{LegOutcome, Party, Role, Summary};
 use yunling_domain::{CallId, EndKind, Fault, Micros, Termination};
 use yunling_store::attempts::{Attempt, AttemptLane, NewAttempt};
@@ -41,6 +43,13 @@ impl ConversationFacts {
 /// The role of an outbound leg, by its lane and position.
 pub fn role_of(row: &NewAttempt, party: Party) -> Role {
     match (row.lane, party) {
+        _ if row
+            .info
+            .as_ref()
+            .is_some_and(|info| info.role == LegRole::Customer && !info.is_inbound) =>
+        {
+            Role::Callee
+        }
         (AttemptLane::Talk, Party::CALLER) => Role::Caller,
         (_, Party(2..)) => Role::ThirdParty,
         _ => Role::Callee,
@@ -86,6 +95,8 @@ pub struct LegRecord {
     pub figures: Option<serde_json::Value>,
     /// The rule of the gate that decided.
     pub rule: Option<String>,
+    /// Present on contact-centre legs.
+    pub info: Option<LegInfo>,
 }
 
 impl LegRecord {
@@ -110,6 +121,7 @@ impl LegRecord {
             termination: None,
             figures: None,
             rule: row.rule.clone(),
+            info: row.info.clone(),
         }
     }
 
@@ -122,7 +134,9 @@ impl LegRecord {
             ended_at: outcome.ended_at,
             cause: outcome.cause,
             hangup_reason: outcome.hangup_reason(),
-            termination: trunk.is_some().then(|| outcome.termination.clone()),
+            termination: (trunk.is_some()
+                || row.info.as_ref().is_some_and(|info| info.endpoint != PhoneType::Pstn))
+            .then(|| outcome.termination.clone()),
             trunk,
             ..Self::undialled(row, outcome.party, outcome.started_at, outcome.fault)
         }

@@ -91,6 +91,15 @@ pub async fn finish(
                 if let Some((callback, traceparent)) = ending.deliveries.first().zip(traceparent) {
                     note(tx, &callback.id, &traceparent, ended_at).await?;
                 }
+                if row.info.is_some() {
+                    yunling_store::centre::visits::close(
+                        tx,
+                        &row.account,
+                        &row.conversation_id,
+                        ended_at,
+                    )
+                    .await?;
+                }
                 result.write(tx, &row, ended_at).await.map(|()| true)
             })
         })
@@ -157,8 +166,9 @@ fn cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
         leg: leg.party.0,
         bye_type: None,
         hangup_reason: None,
-        agent: None,
-        queue: None,
+        agent: leg.info.as_ref().and_then(|info| info.agent.as_deref()).map(str::to_owned),
+        queue: leg.info.as_ref().and_then(|info| info.queue.as_deref()).map(str::to_owned),
+        role: leg.info.as_ref().map(|info| info.role.name().to_owned()),
     }
 }
 

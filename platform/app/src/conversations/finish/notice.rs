@@ -41,7 +41,12 @@ pub(super) async fn records(
             readable: !leg.number.is_empty(),
             rule: leg.rule.as_deref(),
         })),
-        RequestKind::Notice | RequestKind::Captcha | RequestKind::Click => RequestResult::Single,
+        RequestKind::Notice
+        | RequestKind::Captcha
+        | RequestKind::Click
+        | RequestKind::Inbound
+        | RequestKind::Agent
+        | RequestKind::Queue => RequestResult::Single,
     };
     Ok(Records { calls: vec![call], callback: callback(app, facts, &request, input_key), result })
 }

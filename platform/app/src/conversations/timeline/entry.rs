@@ -28,7 +28,7 @@ pub struct Entry {
     /// `callback_failed`.
     pub kind: &'static str,
     /// Whose leg it happened to, by [`Leg::seq`].
-    pub leg: Option<u8>,
+    pub leg: Option<u16>,
     /// In words.
     pub title: Words,
     /// What else is known of it; depends on `kind`.

@@ -13,7 +13,7 @@ use yunling_store::clicks::Click;
 #[derive(Debug, Clone, PartialEq)]
 pub struct Leg {
     /// Its place in the conversation, the published `callSeq`.
-    pub seq: u8,
+    pub seq: u16,
     /// Its call.
     pub call: CallId,
     /// `caller`, `callee` or `third_party`.
@@ -87,7 +87,7 @@ impl Leg {
         }
     }
 
-    pub(super) fn of_attempt(kind: RequestKind, seq: u8, attempt: &Attempt) -> Self {
+    pub(super) fn of_attempt(kind: RequestKind, seq: u16, attempt: &Attempt) -> Self {
         let queued = &attempt.queued;
         Self {
             seq,
@@ -129,7 +129,7 @@ pub(crate) fn state(attempt: &Attempt) -> &'static str {
 }
 
 /// Whose leg it is. Whoever gets a notice is called by us.
-const fn party(kind: RequestKind, seq: u8) -> &'static str {
+const fn party(kind: RequestKind, seq: u16) -> &'static str {
     match (kind, seq) {
         (RequestKind::Click, 0) => "caller",
         (RequestKind::Click, 2..) => "third_party",

@@ -56,6 +56,7 @@ pub(super) async fn store(
         deadline_at: passed.due_at.plus_ms(wait_ms),
         rule: Some(passed.rule.to_owned()),
         created_at: now,
+        info: None,
     };
     let stored = requests::store_call::Stored {
         request,

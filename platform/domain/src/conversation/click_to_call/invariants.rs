@@ -103,6 +103,7 @@ impl Observer {
 
     fn check(&mut self, output: Output) -> Verdict {
         match output {
+            Output::Centre(effect) => panic!("unexpected {effect:?}"),
             Output::Dial { party, attempt } => {
                 let leg = self.legs.entry(party).or_default();
                 prop_assert!(!self.ordered_end, "{party} dialled though all shall end");
@@ -316,9 +317,9 @@ fn leg_inputs() -> impl Strategy<Value = LegInput> {
 
 fn timers() -> impl Strategy<Value = Timer> {
     prop_oneof![
-        (0..5_u8).prop_map(|party| Timer::NoReply(Party(party))),
-        (0..5_u8).prop_map(|party| Timer::Ring(Party(party))),
-        (0..5_u8).prop_map(|party| Timer::EarlyAudio(Party(party))),
+        (0..5_u16).prop_map(|party| Timer::NoReply(Party(party))),
+        (0..5_u16).prop_map(|party| Timer::Ring(Party(party))),
+        (0..5_u16).prop_map(|party| Timer::EarlyAudio(Party(party))),
         Just(Timer::LastMinute),
         Just(Timer::MaxDuration),
     ]
@@ -328,7 +329,7 @@ fn inputs() -> impl Strategy<Value = Input> {
     let additions = (options(), voices(), record())
         .prop_map(|(options, voices, record)| Input::Add(Addition { options, voices, record }));
     prop_oneof![
-        40 => (0..5_u8, leg_inputs()).prop_map(|(party, input)| Input::Leg(Party(party), input)),
+        40 => (0..5_u16, leg_inputs()).prop_map(|(party, input)| Input::Leg(Party(party), input)),
         10 => timers().prop_map(Input::Timer),
         4 => additions,
         1 => prop::sample::select(vec![Input::Cancel, Input::Shutdown, Input::Start]),

@@ -364,6 +364,7 @@ fn name_of(value: impl serde::Serialize) -> String {
 
 pub(in crate::conversation) fn show_timer(timer: Timer) -> String {
     match timer {
+        Timer::Announcement | Timer::MaxWait | Timer::Bridge(_) => panic!("unexpected {timer:?}"),
         Timer::NoReply(party) => format!("no_reply {party}"),
         Timer::Ring(party) => format!("ring {party}"),
         Timer::EarlyAudio(party) => format!("early_audio {party}"),
@@ -376,6 +377,7 @@ pub(in crate::conversation) fn show_timer(timer: Timer) -> String {
 
 fn show(output: &Output) -> Option<String> {
     Some(match output {
+        Output::Centre(effect) => panic!("unexpected {effect:?}"),
         Output::Dial { party, attempt } => format!("dial {party} {attempt}"),
         Output::Play { party, play, what } => format!("play {party} {play} {}", name_of(what)),
         Output::StopPlay { party, play } => format!("stop {party} {play}"),

@@ -71,7 +71,7 @@ pub(super) struct TimelineEvent {
     pub(super) kind: String,
     /// Whose leg it happened to: the `leg` of one of `legs`.
     #[oai(skip_serializing_if_is_none)]
-    leg: Option<u8>,
+    leg: Option<u16>,
     /// In words.
     title: Bilingual,
     /// What else is known of it; depends on `kind`.
@@ -83,7 +83,7 @@ pub(super) struct TimelineEvent {
 #[oai(rename_all = "camelCase")]
 struct TimelineLeg {
     /// Its place in the conversation, from 0.
-    leg: u8,
+    leg: u16,
     call_id: String,
     /// `caller`, `callee` or `third_party`.
     party: String,

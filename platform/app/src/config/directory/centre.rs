@@ -1,0 +1,128 @@
+//! Compiles the contact centre's documents into the directory.
+
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use yunling_domain::centre::{Destination, Flow, Name};
+use yunling_domain::{AccountId, ApplicationId, Micros, Number};
+
+use crate::config::documents::{Fields, ResourceKind, SecretName};
+use crate::config::stored::{StoredDoc, StoredSecret};
+use crate::secrets::{Fingerprint, Keyring, PasswordHash, Plain};
+
+use super::Directory;
+use super::build::opened;
+
+/// The version and time of each stored document's last change, by kind, account and key.
+pub(crate) type Revisions = HashMap<(String, String, String), (i64, Micros)>;
+
+/// A number that customers call (DID).
+#[derive(Debug, Deserialize)]
+pub struct InboundNumber {
+    /// The number.
+    pub number: Number,
+    /// The trunks that may deliver its calls; absent for any.
+    pub trunks: Option<Vec<Name>>,
+    /// The application that its calls belong to.
+    pub application: ApplicationId,
+    /// Absent if the back end steers its calls.
+    pub to: Option<Destination>,
+    /// For outgoing legs.
+    pub caller_id_pool: Option<String>,
+    /// Whether callers' numbers are masked.
+    #[serde(default)]
+    pub mask_numbers: bool,
+}
+
+/// An agent's passwords.
+#[derive(Debug)]
+pub struct AgentSecrets {
+    /// For PhoneKit.
+    pub password: Option<(PasswordHash, Fingerprint)>,
+    /// For a SIP phone.
+    pub sip_password: Option<Plain>,
+}
+
+/// Reads a validated document as the type that calls use.
+pub fn compile<T: DeserializeOwned>(fields: &Fields) -> Result<T, serde_json::Error> {
+    fn drop_nulls(value: &mut Value) {
+        match value {
+            Value::Object(fields) => {
+                fields.retain(|_, value| !value.is_null());
+                fields.values_mut().for_each(drop_nulls);
+            }
+            Value::Array(items) => items.iter_mut().for_each(drop_nulls),
+            _ => {}
+        }
+    }
+    let mut value = Value::Object(fields.clone());
+    drop_nulls(&mut value);
+    serde_json::from_value(value)
+}
+
+pub(super) fn add(
+    directory: &mut Directory,
+    docs: &[StoredDoc],
+    revisions: &Revisions,
+    keyring: &Keyring,
+) {
+    let revision = |doc: &StoredDoc| {
+        revisions
+            .get(&(doc.kind.to_string(), doc.account.clone(), doc.key.clone()))
+            .copied()
+            .unwrap_or_default()
+    };
+    // Of stored duplicates, the oldest serves.
+    let mut docs: Vec<_> = docs.iter().map(|doc| (revision(doc), doc)).collect();
+    docs.sort_by_key(|((_, at), _)| *at);
+    for ((version, _), doc) in docs {
+        if let Err(error) = add_one(directory, doc, version, keyring) {
+            tracing::error!(kind = %doc.kind, account = doc.account, key = doc.key, %error, "skipped an invalid stored resource");
+        }
+    }
+}
+
+fn add_one(
+    directory: &mut Directory,
+    doc: &StoredDoc,
+    version: i64,
+    keyring: &Keyring,
+) -> Result<(), serde_json::Error> {
+    let id = AccountId::new(doc.account.as_str());
+    let Some(account) = directory.accounts.get_mut(&id).and_then(Arc::get_mut) else {
+        return Ok(());
+    };
+    let (routing, name, fields) =
+        (Arc::make_mut(&mut account.routing), Name::from(doc.key.as_str()), &doc.fields);
+    routing.zone = account.zone;
+    match doc.kind {
+        ResourceKind::Schedule => drop(routing.schedules.insert(name, compile(fields)?)),
+        ResourceKind::Queue => drop(routing.queues.insert(name, compile(fields)?)),
+        ResourceKind::Flow => {
+            drop(routing.flows.insert(name, Arc::new(Flow { version, ..compile(fields)? })))
+        }
+        ResourceKind::Agent => {
+            routing.agents.insert(name, compile(fields)?);
+            let password = match doc.secrets.get(&SecretName::Password) {
+                Some(StoredSecret::Password { hash, fingerprint }) => {
+                    Some((hash.clone(), fingerprint.clone()))
+                }
+                _ => None,
+            };
+            let sip_password = opened(doc, SecretName::SipPassword, keyring).into_iter().next();
+            account.agent_secrets.insert(doc.key.clone(), AgentSecrets { password, sip_password });
+        }
+        ResourceKind::InboundNumber => {
+            let did: InboundNumber = compile(fields)?;
+            directory.inbound_numbers.entry(did.number.clone()).or_insert((id, did));
+        }
+        ResourceKind::Application => {
+            directory.application_owners.entry(doc.key.clone()).or_insert(id);
+        }
+        _ => {}
+    }
+    Ok(())
+}

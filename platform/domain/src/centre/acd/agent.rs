@@ -1,0 +1,300 @@
+//! One agent's state: sign-in, calls, wrap-up and misses.
+
+use std::sync::Arc;
+
+use super::{Activity, AgentView, Assignment, Effect, Release, SignIn, StatusEvent};
+use crate::centre::operation::{Refused, StatusChange};
+use crate::centre::{Agent, Name, PhoneType, Routing};
+use crate::{ApplicationId, ConversationId, Micros};
+
+/// Lets the last call's BYE or CANCEL arrive before the next INVITE.
+const GUARD_MS: i64 = 300;
+const RETRY_MS: i64 = 5_000;
+const OFF_DUTY_SKIP_MS: i64 = 60_000;
+const UNREACHABLE_MS: i64 = 10_000;
+
+#[derive(Debug)]
+pub(super) struct AgentState {
+    pub(super) config: Arc<Agent>,
+    pub(super) sign_in: Option<SignIn>,
+    /// More than one only if a PSTN phone is called directly while it is busy.
+    pub(super) calls: Vec<ConversationId>,
+    /// An outbound entry whose customer is being dialled. It blocks only routing.
+    pub(super) held_for: Option<ConversationId>,
+    pub(super) is_sip_registered: bool,
+    /// Absent while a WebPhone page is attached.
+    pub(super) no_page_since: Option<Micros>,
+    pub(super) idle_since: Micros,
+    pub(super) calls_today: u32,
+    is_talking: bool,
+    wrap_up: Option<WrapUp>,
+    missed: u32,
+    skip_until: Option<Micros>,
+    stored: (Activity, Option<SignIn>),
+    since: Micros,
+}
+
+#[derive(Debug)]
+struct WrapUp {
+    since: Micros,
+    until: Micros,
+    visit: Option<(ConversationId, u16)>,
+}
+
+impl AgentState {
+    pub(super) fn new(config: Arc<Agent>, now: Micros) -> Self {
+        Self {
+            config,
+            sign_in: None,
+            calls: Vec::new(),
+            held_for: None,
+            is_sip_registered: false,
+            no_page_since: Some(now),
+            idle_since: now,
+            calls_today: 0,
+            is_talking: false,
+            wrap_up: None,
+            missed: 0,
+            skip_until: None,
+            stored: (Activity::SignedOff, None),
+            since: now,
+        }
+    }
+
+    pub(super) fn is_on_duty(&self) -> bool {
+        self.sign_in.is_some() || self.config.reached_off_duty
+    }
+
+    fn has(&self, phone: PhoneType) -> bool {
+        match phone {
+            PhoneType::Sip => self.is_sip_registered,
+            PhoneType::Pstn => self.config.pstn_number.is_some(),
+            PhoneType::Browser => self.no_page_since.is_none(),
+        }
+    }
+
+    /// A registered SIP phone takes direct calls even when its agent is signed off.
+    fn phone(&self) -> Option<PhoneType> {
+        let phone = match &self.sign_in {
+            Some(sign_in) => sign_in.phone,
+            None if self.config.reached_off_duty => PhoneType::Pstn,
+            None => PhoneType::Sip,
+        };
+        self.has(phone).then_some(phone)
+    }
+
+    fn activity(&self) -> Activity {
+        match &self.sign_in {
+            _ if self.is_talking => Activity::Talking,
+            _ if !self.calls.is_empty() => Activity::Ringing,
+            _ if self.wrap_up.is_some() => Activity::WrapUp,
+            Some(SignIn { pause: Some(_), .. }) => Activity::Paused,
+            _ if self.is_on_duty() => Activity::Ready,
+            _ => Activity::SignedOff,
+        }
+    }
+
+    /// Whether a queue may offer a call.
+    pub(super) fn is_free(&self) -> bool {
+        self.activity() == Activity::Ready
+            && self.held_for.is_none()
+            && self.skip_until.is_none()
+            && self.phone().is_some()
+    }
+
+    pub(super) fn reserve(
+        &mut self,
+        id: &ConversationId,
+        now: Micros,
+        effects: &mut Vec<Effect>,
+    ) -> Result<Assignment, Refused> {
+        if !self.calls.is_empty() {
+            return Err(Refused::InCall);
+        }
+        let phone = self.phone().ok_or(Refused::NoPhone)?;
+        self.occupy(id, now, effects);
+        Ok(Assignment { agent: Arc::clone(&self.config), phone })
+    }
+
+    pub(super) fn occupy(&mut self, id: &ConversationId, now: Micros, effects: &mut Vec<Effect>) {
+        self.finish_wrap_up(now, effects);
+        self.calls.push(id.clone());
+        self.store(now, effects);
+    }
+
+    pub(super) fn bridged(&mut self) {
+        (self.is_talking, self.missed) = (true, 0);
+        self.calls_today += 1;
+    }
+
+    pub(super) fn release(
+        &mut self,
+        id: &ConversationId,
+        how: &Release,
+        routing: &Routing,
+        now: Micros,
+        effects: &mut Vec<Effect>,
+    ) {
+        let Some(index) = self.calls.iter().position(|call| call == id) else { return };
+        self.calls.remove(index);
+        self.is_talking &= !self.calls.is_empty();
+        let skip_ms = match how {
+            Release::Withdrawn => GUARD_MS,
+            Release::Unavailable => RETRY_MS,
+            Release::Missed { queue } => self.miss(
+                routing.queues.get(queue).map_or(1, |queue| queue.pause_after_missed),
+                effects,
+            ),
+            Release::Talked { visit } => {
+                let wrap_up_s =
+                    |queue: &Name| routing.queues.get(queue).map(|queue| queue.wrap_up_s);
+                let seconds = match visit {
+                    Some((queue, _)) => wrap_up_s(queue),
+                    None => self.config.queues.keys().filter_map(wrap_up_s).max(),
+                };
+                self.idle_since = now;
+                if let Some(seconds @ 1..) = seconds.filter(|_| self.is_on_duty()) {
+                    let visit = visit.as_ref().map(|(_, visit)| (id.clone(), *visit));
+                    self.wrap_up = Some(WrapUp {
+                        since: now,
+                        until: now.plus_ms(i64::from(seconds) * 1_000),
+                        visit,
+                    });
+                    self.emit("completed", Some(seconds), effects);
+                }
+                GUARD_MS
+            }
+        };
+        self.skip_until = self.skip_until.max(Some(now.plus_ms(skip_ms)));
+    }
+
+    /// Returns how long to skip the agent.
+    fn miss(&mut self, limit: u32, effects: &mut Vec<Effect>) -> i64 {
+        self.missed += 1;
+        if self.missed < limit {
+            return RETRY_MS;
+        }
+        self.missed = 0;
+        self.pause("missed", effects);
+        if self.sign_in.is_some() { GUARD_MS } else { OFF_DUTY_SKIP_MS }
+    }
+
+    fn pause(&mut self, cause: &str, effects: &mut Vec<Effect>) {
+        if let Some(SignIn { pause: pause @ None, .. }) = &mut self.sign_in {
+            *pause = Some(cause.to_owned());
+            self.emit("pause", None, effects);
+        }
+    }
+
+    pub(super) fn change(
+        &mut self,
+        change: StatusChange,
+        application: &ApplicationId,
+        now: Micros,
+        effects: &mut Vec<Effect>,
+    ) -> Result<(), Refused> {
+        let is_in_call = !self.calls.is_empty();
+        let (name, next) = match (change, self.sign_in.clone()) {
+            (StatusChange::Login { phone, is_ready }, current) => {
+                let phone = phone.unwrap_or(self.config.phone);
+                if is_in_call && current.as_ref().is_some_and(|current| current.phone != phone) {
+                    return Err(Refused::InCall);
+                }
+                // A SIP phone may register later.
+                if phone != PhoneType::Sip && !self.has(phone) {
+                    return Err(Refused::NoPhone);
+                }
+                let pause = (!is_ready)
+                    .then(|| current.and_then(|current| current.pause).unwrap_or_default());
+                let next = Some(SignIn { application: application.clone(), phone, pause });
+                // Pages repeat `login` after a reload, which must not end wrap-up.
+                if next == self.sign_in {
+                    return Ok(());
+                }
+                self.skip_until = None;
+                ("login", next)
+            }
+            (StatusChange::Logout, None) => return Ok(()),
+            (_, None) => return Err(Refused::SignedOff),
+            (StatusChange::Logout, _) if is_in_call => return Err(Refused::InCall),
+            (StatusChange::Logout, _) => {
+                self.emit("logout", None, effects);
+                ("logout", None)
+            }
+            (StatusChange::Ready, Some(current)) => {
+                ("ready", Some(SignIn { pause: None, ..current }))
+            }
+            (StatusChange::Pause(cause), Some(current)) => {
+                ("pause", Some(SignIn { pause: Some(cause), ..current }))
+            }
+        };
+        if self.end_wrap_up(now, effects) || next != self.sign_in {
+            (self.sign_in, self.missed, self.idle_since) = (next, 0, now);
+            self.emit(name, None, effects);
+        }
+        Ok(())
+    }
+
+    fn end_wrap_up(&mut self, now: Micros, effects: &mut Vec<Effect>) -> bool {
+        let Some(WrapUp { since, visit, .. }) = self.wrap_up.take() else { return false };
+        effects.extend(visit.map(|(conversation, visit)| Effect::WrappedUp {
+            conversation,
+            visit,
+            ms: now.ms_since(since),
+        }));
+        self.idle_since = now;
+        true
+    }
+
+    fn finish_wrap_up(&mut self, now: Micros, effects: &mut Vec<Effect>) {
+        if self.end_wrap_up(now, effects) {
+            let is_paused = self.sign_in.as_ref().is_some_and(|sign_in| sign_in.pause.is_some());
+            self.emit(if is_paused { "pause" } else { "autoReady" }, None, effects);
+        }
+    }
+
+    pub(super) fn tick(&mut self, now: Micros, effects: &mut Vec<Effect>) {
+        self.skip_until.take_if(|until| *until <= now);
+        if self.wrap_up.as_ref().is_some_and(|wrap_up| wrap_up.until <= now) {
+            self.finish_wrap_up(now, effects);
+        }
+        if self.sign_in.as_ref().is_some_and(|sign_in| sign_in.phone == PhoneType::Browser)
+            && self.activity() == Activity::Ready
+            && self.no_page_since.is_some_and(|since| now.ms_since(since) >= UNREACHABLE_MS)
+        {
+            self.pause("unreachable", effects);
+        }
+        self.store(now, effects);
+    }
+
+    /// Signed-off agents have no status events.
+    fn emit(&self, name: &'static str, wrap_up_s: Option<u32>, effects: &mut Vec<Effect>) {
+        let event = self.sign_in.clone().map(|sign_in| StatusEvent { name, sign_in, wrap_up_s });
+        effects.extend(event.map(|event| Effect::Status(Arc::clone(&self.config.number), event)));
+    }
+
+    pub(super) fn store(&mut self, now: Micros, effects: &mut Vec<Effect>) {
+        let activity = self.activity();
+        if (activity, &self.sign_in) != (self.stored.0, &self.stored.1) {
+            (self.stored, self.since) = ((activity, self.sign_in.clone()), now);
+            effects.push(Effect::Changed {
+                agent: Arc::clone(&self.config.number),
+                activity,
+                sign_in: self.sign_in.clone(),
+            });
+        }
+    }
+
+    pub(super) fn view(&self) -> AgentView {
+        AgentView {
+            agent: Arc::clone(&self.config),
+            sign_in: self.sign_in.clone(),
+            activity: self.activity(),
+            since: self.since,
+            phone: self.phone(),
+            is_sip_registered: self.is_sip_registered,
+            conversation: self.calls.first().cloned(),
+            calls_today: self.calls_today,
+        }
+    }
+}

@@ -1,0 +1,254 @@
+//! What the ACD receives and reports.
+#![expect(missing_docs, reason = "message fields are named for their contents")]
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::centre::{Agent, Name, PhoneType, Queue, Skills, Strategy};
+use crate::{ApplicationId, ConversationId, Micros};
+
+/// What a conversation asks of the ACD.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Request {
+    Enqueue(Ticket),
+    /// Leave the queue. Offered agents are released separately.
+    Leave {
+        is_answered: bool,
+    },
+    /// Answered with [`Notice::Position`].
+    Position,
+    /// Reserve an agent for a direct call. Answered with [`Notice::Reserved`].
+    Reserve(Name),
+    /// Mark an agent busy, whatever their state.
+    Occupy(Name),
+    /// The agent is now talking.
+    Bridged(Name),
+    Release(Name, Release),
+    /// The conversation is over. Frees everything that it still holds.
+    Ended,
+}
+
+/// A caller's place in a queue.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Ticket {
+    pub queue: Name,
+    /// Numbers the conversation's queue visits, so that a late notice is recognised.
+    pub visit: u16,
+    pub application: ApplicationId,
+    /// 1 to 10, or [`Ticket::BACKGROUND`].
+    pub priority: u32,
+    pub skills: Skills,
+    pub entered_at: Micros,
+    /// The agent who last talked to this number.
+    pub last_agent: Option<Name>,
+    /// The agent who transferred the call here, and is offered it last.
+    pub transferred_by: Option<Name>,
+}
+
+impl Ticket {
+    pub const DEFAULT_PRIORITY: u32 = 5;
+    /// Customers who have not been dialled yet wait behind every caller.
+    pub const BACKGROUND: u32 = 0;
+
+    pub fn new(queue: Name, application: ApplicationId, entered_at: Micros) -> Self {
+        Self {
+            queue,
+            visit: 0,
+            application,
+            priority: Self::DEFAULT_PRIORITY,
+            skills: Skills::new(),
+            entered_at,
+            last_agent: None,
+            transferred_by: None,
+        }
+    }
+}
+
+/// When a customer who is not on the line may be dialled.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Outbound {
+    pub not_before: Micros,
+    /// The call in which the call-back was requested, which must end first.
+    pub after: Option<ConversationId>,
+}
+
+/// How an agent's part in a call ended.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Release {
+    /// We withdrew the call, or it needs no wrap-up.
+    Withdrawn,
+    /// The phone was busy or unreachable, or hung up before the bridge.
+    Unavailable,
+    /// The agent rejected a queue's call or let it ring.
+    Missed { queue: Name },
+    /// Starts wrap-up. `visit` is the queue and the visit's number.
+    Talked { visit: Option<(Name, u16)> },
+}
+
+/// What the ACD tells a conversation.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Notice {
+    /// Ring these agents. They stay reserved until released.
+    Offer {
+        visit: u16,
+        agents: Vec<Assignment>,
+        decision: Decision,
+    },
+    Diverted {
+        visit: u16,
+        exit: Exit,
+    },
+    Position {
+        position: usize,
+        wait_min: i64,
+    },
+    Reserved(Option<Assignment>),
+}
+
+/// A reserved agent and the phone to ring.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Assignment {
+    pub agent: Arc<Agent>,
+    pub phone: PhoneType,
+}
+
+/// How a queue visit ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Exit {
+    Answered,
+    Abandoned,
+    CallBack,
+    Full,
+    Late,
+    Nobody,
+    Closed,
+}
+
+impl Exit {
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Answered => "answered",
+            Self::Abandoned => "abandoned",
+            Self::CallBack => "call_back",
+            Self::Full => "full",
+            Self::Late => "late",
+            Self::Nobody => "nobody",
+            Self::Closed => "closed",
+        }
+    }
+}
+
+/// A routing decision and its reasons, as stored on the timeline.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Decision {
+    pub queue: Name,
+    pub agents: Vec<Name>,
+    pub reason: Reason,
+    pub strategy: Strategy,
+    pub tier: u32,
+    /// The queue's agents; those of them who were free; and those of them who had the skills.
+    pub members: usize,
+    pub free: usize,
+    pub qualified: usize,
+    pub skills_waived: bool,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Reason {
+    Strategy,
+    LastCall,
+    /// The agent was reserved before the customer was dialled.
+    Reserved,
+}
+
+/// What the runtime must do after a change.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Effect {
+    Notify(ConversationId, Notice),
+    /// An agent is reserved for this outbound entry: dial the customer.
+    Dial(ConversationId),
+    Status(Name, StatusEvent),
+    /// Store the agent's state and start a period in their history.
+    Changed {
+        agent: Name,
+        activity: Activity,
+        sign_in: Option<SignIn>,
+    },
+    WrappedUp {
+        conversation: ConversationId,
+        visit: u16,
+        ms: i64,
+    },
+}
+
+/// A published status event.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StatusEvent {
+    pub name: &'static str,
+    /// The state after the event. For `logout`, the state before it.
+    pub sign_in: SignIn,
+    pub wrap_up_s: Option<u32>,
+}
+
+/// The stored state of a signed-in agent.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SignIn {
+    pub application: ApplicationId,
+    pub phone: PhoneType,
+    /// The cause, while paused.
+    pub pause: Option<String>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Activity {
+    SignedOff,
+    Ready,
+    Paused,
+    Ringing,
+    Talking,
+    WrapUp,
+}
+
+impl Activity {
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::SignedOff => "signed_off",
+            Self::Ready => "ready",
+            Self::Paused => "paused",
+            Self::Ringing => "ringing",
+            Self::Talking => "talking",
+            Self::WrapUp => "wrap_up",
+        }
+    }
+}
+
+/// An agent's current state.
+#[derive(Debug, Clone)]
+pub struct AgentView {
+    pub agent: Arc<Agent>,
+    pub sign_in: Option<SignIn>,
+    pub activity: Activity,
+    pub since: Micros,
+    /// The phone that a call would ring now.
+    pub phone: Option<PhoneType>,
+    pub is_sip_registered: bool,
+    pub conversation: Option<ConversationId>,
+    pub calls_today: u32,
+}
+
+/// A queue's current state.
+#[derive(Debug, Clone)]
+pub struct QueueView {
+    pub queue: Arc<Queue>,
+    pub is_open: bool,
+    /// Callers on the line.
+    pub waiting: usize,
+    pub longest_wait_ms: i64,
+    /// Call-backs and other customers still to be dialled.
+    pub to_dial: usize,
+    pub on_duty: usize,
+    pub free: usize,
+}

@@ -1,0 +1,341 @@
+//! Automatic call distribution: one account's agents and queues.
+//!
+//! It is the only owner of agent state, so no agent is offered two calls.
+
+mod agent;
+mod messages;
+mod queue;
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use crate::centre::operation::{Refused, StatusChange};
+use crate::centre::{Name, Routing};
+use crate::{ApplicationId, ConversationId, Micros};
+
+use self::agent::AgentState;
+pub use self::messages::{
+    Activity, AgentView, Assignment, Decision, Effect, Exit, Notice, Outbound, QueueView, Reason,
+    Release, Request, SignIn, StatusEvent, Ticket,
+};
+use self::queue::{Match, QueueState};
+
+/// Gives a caller time to put the phone down before the call-back.
+const CALL_BACK_DELAY_MS: i64 = 2_000;
+
+/// The ACD. Call [`Acd::settle`] after every change, and several times a second.
+#[derive(Debug, Default)]
+pub struct Acd {
+    routing: Arc<Routing>,
+    /// Sorted by number.
+    agents: Vec<AgentState>,
+    queues: Vec<QueueState>,
+    today: Micros,
+    effects: Vec<Effect>,
+}
+
+impl Acd {
+    /// Applies a configuration. Agents and queues that remain keep their state.
+    pub fn configure(&mut self, routing: &Arc<Routing>, now: Micros) {
+        if Arc::ptr_eq(&self.routing, routing) {
+            return;
+        }
+        self.routing = Arc::clone(routing);
+        let mut agents: BTreeMap<Name, AgentState> =
+            self.agents.drain(..).map(|agent| (Arc::clone(&agent.config.number), agent)).collect();
+        for (number, config) in &routing.agents {
+            let mut agent =
+                agents.remove(number).unwrap_or_else(|| AgentState::new(Arc::clone(config), now));
+            agent.config = Arc::clone(config);
+            self.agents.push(agent);
+        }
+        self.effects.extend(agents.into_keys().map(|agent| Effect::Changed {
+            agent,
+            activity: Activity::SignedOff,
+            sign_in: None,
+        }));
+        let mut queues: BTreeMap<Name, QueueState> =
+            self.queues.drain(..).map(|queue| (Arc::clone(&queue.config.name), queue)).collect();
+        for (name, config) in &routing.queues {
+            let mut queue =
+                queues.remove(name).unwrap_or_else(|| QueueState::new(Arc::clone(config)));
+            let tiers = routing.agents.values().map(|agent| agent.queues.get(name));
+            queue.members =
+                tiers.enumerate().filter_map(|(index, tier)| Some((index, *tier?))).collect();
+            queue.config = Arc::clone(config);
+            self.queues.push(queue);
+        }
+        for entry in queues.values().flat_map(QueueState::callers) {
+            self.effects.push(divert(&entry.id, &entry.ticket, Exit::Closed));
+        }
+        self.start_day(now);
+    }
+
+    fn start_day(&mut self, now: Micros) {
+        let today = now.day_start(self.routing.zone);
+        if std::mem::replace(&mut self.today, today) != today {
+            self.agents.iter_mut().for_each(|agent| agent.calls_today = 0);
+        }
+    }
+
+    fn index(&self, number: &str) -> Option<usize> {
+        self.agents.binary_search_by(|agent| (*agent.config.number).cmp(number)).ok()
+    }
+
+    fn with_agent<T>(
+        &mut self,
+        number: &str,
+        act: impl FnOnce(&mut AgentState, &mut Vec<Effect>) -> T,
+    ) -> Option<T> {
+        let index = self.index(number)?;
+        Some(act(&mut self.agents[index], &mut self.effects))
+    }
+
+    /// Restores an agent's stored state after a restart.
+    pub fn restore(&mut self, number: &str, sign_in: Option<SignIn>, calls_today: u32) {
+        self.with_agent(number, |agent, _| {
+            (agent.sign_in, agent.calls_today) = (sign_in, calls_today)
+        });
+    }
+
+    /// Notes whether an agent's SIP phone is registered.
+    pub fn set_sip_registered(&mut self, number: &str, is_registered: bool) {
+        self.with_agent(number, |agent, _| agent.is_sip_registered = is_registered);
+    }
+
+    /// Notes whether a WebPhone page of an agent is attached.
+    pub fn set_page_attached(&mut self, number: &str, is_attached: bool, now: Micros) {
+        self.with_agent(number, |agent, _| {
+            agent.no_page_since = (!is_attached).then(|| agent.no_page_since.unwrap_or(now))
+        });
+    }
+
+    /// Signs an agent in or out, or pauses or readies them.
+    pub fn change_status(
+        &mut self,
+        number: &str,
+        change: StatusChange,
+        application: &ApplicationId,
+        now: Micros,
+    ) -> Result<(), Refused> {
+        self.with_agent(number, |agent, effects| agent.change(change, application, now, effects))
+            .unwrap_or(Err(Refused::SignedOff))
+    }
+
+    /// Reserves an agent for a call that they start themselves.
+    pub fn originate(
+        &mut self,
+        number: &str,
+        id: &ConversationId,
+        now: Micros,
+    ) -> Result<Assignment, Refused> {
+        let reserved = self.with_agent(number, |agent, effects| {
+            agent.is_on_duty().then(|| agent.reserve(id, now, effects))
+        });
+        reserved.flatten().unwrap_or(Err(Refused::SignedOff))
+    }
+
+    /// Queues a customer to be dialled when an agent is free.
+    pub fn add_outbound(&mut self, id: &ConversationId, ticket: Ticket, outbound: Outbound) {
+        if let Some(queue) = self.queues.iter_mut().find(|queue| queue.config.name == ticket.queue)
+        {
+            queue.insert(id, ticket, Some(outbound));
+        }
+    }
+
+    /// Handles a conversation's request and returns the direct answer, if it has one.
+    pub fn request(
+        &mut self,
+        id: &ConversationId,
+        request: Request,
+        now: Micros,
+    ) -> Option<Notice> {
+        let routing = Arc::clone(&self.routing);
+        match request {
+            Request::Enqueue(ticket) => self.enqueue(id, ticket, now),
+            Request::Leave { is_answered } => {
+                let (queue, index) = self.find(id)?;
+                let entry = queue.entries.remove(index)?;
+                if is_answered {
+                    queue.note_wait(now.ms_since(entry.ticket.entered_at));
+                }
+            }
+            Request::Position => {
+                let (queue, index) = self.find(id)?;
+                return Some(Notice::Position {
+                    position: index + 1,
+                    wait_min: queue.wait_min(now.ms_since(queue.entries[index].ticket.entered_at)),
+                });
+            }
+            Request::Reserve(number) => {
+                return Some(Notice::Reserved(
+                    self.with_agent(&number, |agent, effects| agent.reserve(id, now, effects).ok())
+                        .flatten(),
+                ));
+            }
+            Request::Occupy(number) => {
+                self.with_agent(&number, |agent, effects| agent.occupy(id, now, effects))?
+            }
+            Request::Bridged(number) => self.with_agent(&number, |agent, _| {
+                if agent.calls.contains(id) {
+                    agent.bridged();
+                }
+            })?,
+            Request::Release(number, how) => {
+                self.with_agent(&number, |agent, effects| {
+                    agent.release(id, &how, &routing, now, effects)
+                });
+                let (queue, index) = self.find(id)?;
+                let entry = &mut queue.entries[index];
+                entry.offered.retain(|offered| *offered != number);
+                entry.tried.retain(|tried| *tried != number);
+                entry.tried.push(number);
+            }
+            Request::Ended => {
+                self.request(id, Request::Leave { is_answered: false }, now);
+                for agent in &mut self.agents {
+                    agent.held_for.take_if(|held| held == id);
+                    while agent.calls.contains(id) {
+                        agent.release(id, &Release::Withdrawn, &routing, now, &mut self.effects);
+                    }
+                }
+                for outbound in self
+                    .queues
+                    .iter_mut()
+                    .flat_map(|queue| &mut queue.entries)
+                    .filter_map(|entry| entry.outbound.as_mut())
+                {
+                    if outbound.after.take_if(|after| after == id).is_some() {
+                        outbound.not_before = now.plus_ms(CALL_BACK_DELAY_MS);
+                    }
+                }
+            }
+        }
+        None
+    }
+
+    fn find(&mut self, id: &ConversationId) -> Option<(&mut QueueState, usize)> {
+        self.queues.iter_mut().find_map(|queue| {
+            let index = queue.entries.iter().position(|entry| entry.id == *id)?;
+            Some((queue, index))
+        })
+    }
+
+    fn enqueue(&mut self, id: &ConversationId, ticket: Ticket, now: Micros) {
+        self.request(id, Request::Leave { is_answered: false }, now);
+        let held = self
+            .agents
+            .iter_mut()
+            .position(|agent| agent.held_for.take_if(|held| held == id).is_some());
+        let Some(index) = self.queues.iter().position(|queue| queue.config.name == ticket.queue)
+        else {
+            return self.effects.push(divert(id, &ticket, Exit::Closed));
+        };
+        let queue = &mut self.queues[index];
+        if held.is_none()
+            && queue.config.max_waiting.is_some_and(|max| queue.callers().count() >= max)
+        {
+            return self.effects.push(divert(id, &ticket, Exit::Full));
+        }
+        let entry = queue.insert(id, ticket, None);
+        if let Some(member) = queue
+            .members
+            .iter()
+            .find(|(agent, _)| Some(*agent) == held && self.agents[*agent].is_free())
+        {
+            let found = queue.matched(entry, &[*member], Reason::Reserved, &self.agents);
+            self.offer(index, found, now);
+        }
+    }
+
+    /// Runs timers, routes every call that can be routed, and returns what must be done.
+    pub fn settle(&mut self, now: Micros) -> Vec<Effect> {
+        self.start_day(now);
+        self.agents.iter_mut().for_each(|agent| agent.tick(now, &mut self.effects));
+        for queue in self.queues.iter_mut().filter(|queue| queue.config.when_nobody.is_some()) {
+            if !queue.members.iter().any(|(index, _)| self.agents[*index].is_on_duty()) {
+                self.effects.extend(
+                    queue.callers().map(|entry| divert(&entry.id, &entry.ticket, Exit::Nobody)),
+                );
+                queue.entries.retain(|entry| entry.outbound.is_some());
+            }
+        }
+        loop {
+            let matches = self.queues.iter().enumerate().filter_map(|(index, queue)| {
+                Some((index, queue.next_match(&self.agents, &self.routing, now)?))
+            });
+            let first = matches.min_by_key(|(index, found)| {
+                let queue = &self.queues[*index];
+                let ticket = &queue.entries[found.entry].ticket;
+                (
+                    ticket.priority == Ticket::BACKGROUND,
+                    Reverse(queue.config.priority),
+                    ticket.entered_at,
+                )
+            });
+            let Some((queue, found)) = first else { return std::mem::take(&mut self.effects) };
+            self.offer(queue, found, now);
+        }
+    }
+
+    fn offer(&mut self, queue: usize, Match { entry, agents, decision }: Match, now: Micros) {
+        let queue = &mut self.queues[queue];
+        if decision.reason == Reason::Strategy {
+            queue.cursor = agents[0] + 1;
+        }
+        let entry = &mut queue.entries[entry];
+        entry.offered.clone_from(&decision.agents);
+        let id = entry.id.clone();
+        if entry.outbound.is_some() {
+            self.agents[agents[0]].held_for = Some(id.clone());
+            return self.effects.push(Effect::Dial(id));
+        }
+        let agents = agents
+            .into_iter()
+            .filter_map(|index| self.agents[index].reserve(&id, now, &mut self.effects).ok())
+            .collect();
+        self.effects.push(Effect::Notify(
+            id,
+            Notice::Offer { visit: entry.ticket.visit, agents, decision },
+        ));
+    }
+
+    /// One agent's state.
+    pub fn agent(&self, number: &str) -> Option<AgentView> {
+        Some(self.agents[self.index(number)?].view())
+    }
+
+    /// Every agent's state, by number.
+    pub fn agents(&self) -> Vec<AgentView> {
+        self.agents.iter().map(AgentState::view).collect()
+    }
+
+    /// Every queue's state, by name.
+    pub fn queues(&self, now: Micros) -> Vec<QueueView> {
+        let view = |queue: &QueueState| {
+            let count = |is: fn(&AgentState) -> bool| {
+                queue.members.iter().filter(|(index, _)| is(&self.agents[*index])).count()
+            };
+            let waiting = queue.callers().count();
+            QueueView {
+                queue: Arc::clone(&queue.config),
+                is_open: self.routing.is_open(&queue.config, now),
+                waiting,
+                longest_wait_ms: queue
+                    .callers()
+                    .map(|entry| now.ms_since(entry.ticket.entered_at))
+                    .max()
+                    .unwrap_or(0),
+                to_dial: queue.entries.len() - waiting,
+                on_duty: count(AgentState::is_on_duty),
+                free: count(AgentState::is_free),
+            }
+        };
+        self.queues.iter().map(view).collect()
+    }
+}
+
+fn divert(id: &ConversationId, ticket: &Ticket, exit: Exit) -> Effect {
+    Effect::Notify(id.clone(), Notice::Diverted { visit: ticket.visit, exit })
+}

@@ -1,0 +1,227 @@
+//! One queue: the order of its callers, and the choice of agents for the first that can be served.
+
+use std::cmp::Reverse;
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use super::agent::AgentState;
+use super::{Decision, Outbound, Reason, Ticket};
+use crate::centre::{Agent, Name, Queue, Routing, Strategy};
+use crate::{ConversationId, Micros};
+
+/// The most phones that `ring_all` rings at once.
+const MAX_RING_ALL: usize = 50;
+/// `{wait_min}` is the mean wait of this many answered calls.
+const RECENT_WAITS: usize = 10;
+
+#[derive(Debug)]
+pub(super) struct QueueState {
+    pub(super) config: Arc<Queue>,
+    /// Indexes into the ACD's agents, ascending, each with its tier.
+    pub(super) members: Vec<(usize, u32)>,
+    /// By priority, then by time of entry.
+    pub(super) entries: VecDeque<Entry>,
+    /// Where round robin continues.
+    pub(super) cursor: usize,
+    recent_waits_ms: VecDeque<i64>,
+}
+
+#[derive(Debug)]
+pub(super) struct Entry {
+    pub(super) id: ConversationId,
+    pub(super) ticket: Ticket,
+    pub(super) outbound: Option<Outbound>,
+    /// The agents reserved for it now.
+    pub(super) offered: Vec<Name>,
+    /// Agents who did not take it, oldest first. They rank behind all others.
+    pub(super) tried: Vec<Name>,
+}
+
+/// An entry and the agents to offer it to, by index.
+pub(super) struct Match {
+    pub(super) entry: usize,
+    pub(super) agents: Vec<usize>,
+    pub(super) decision: Decision,
+}
+
+impl QueueState {
+    pub(super) fn new(config: Arc<Queue>) -> Self {
+        Self {
+            config,
+            members: Vec::new(),
+            entries: VecDeque::new(),
+            cursor: 0,
+            recent_waits_ms: VecDeque::new(),
+        }
+    }
+
+    pub(super) fn insert(
+        &mut self,
+        id: &ConversationId,
+        ticket: Ticket,
+        outbound: Option<Outbound>,
+    ) -> usize {
+        let order = |ticket: &Ticket| (Reverse(ticket.priority), ticket.entered_at);
+        let index = self.entries.partition_point(|entry| order(&entry.ticket) <= order(&ticket));
+        let tried = ticket.transferred_by.iter().cloned().collect();
+        self.entries
+            .insert(index, Entry { id: id.clone(), ticket, outbound, offered: Vec::new(), tried });
+        index
+    }
+
+    /// The callers who are on the line.
+    pub(super) fn callers(&self) -> impl Iterator<Item = &Entry> {
+        self.entries.iter().filter(|entry| entry.outbound.is_none())
+    }
+
+    pub(super) fn note_wait(&mut self, ms: i64) {
+        self.recent_waits_ms.truncate(RECENT_WAITS - 1);
+        self.recent_waits_ms.push_front(ms);
+    }
+
+    /// The expected remaining wait, rounded up to at least a minute.
+    pub(super) fn wait_min(&self, waited_ms: i64) -> i64 {
+        let mean_ms =
+            self.recent_waits_ms.iter().sum::<i64>() / self.recent_waits_ms.len().max(1) as i64;
+        ((mean_ms - waited_ms + 59_999) / 60_000).max(1)
+    }
+
+    /// Finds the first entry that a free agent can take.
+    pub(super) fn next_match(
+        &self,
+        agents: &[AgentState],
+        routing: &Routing,
+        now: Micros,
+    ) -> Option<Match> {
+        let mut waiting = self
+            .entries
+            .iter()
+            .enumerate()
+            .filter(|(_, entry)| entry.offered.is_empty())
+            .peekable();
+        waiting.peek()?;
+        let free: Vec<(usize, u32)> =
+            self.members.iter().copied().filter(|(index, _)| agents[*index].is_free()).collect();
+        free.first()?;
+        let may_dial = routing.is_open(&self.config, now);
+        // Callers with the same needs get the same answer, so each kind is tried once.
+        let mut unservable = Vec::new();
+        for (index, entry) in waiting {
+            let ticket = &entry.ticket;
+            if entry.outbound.as_ref().is_some_and(|outbound| {
+                !may_dial || outbound.after.is_some() || now < outbound.not_before
+            }) {
+                continue;
+            }
+            let last = ticket.last_agent.as_ref().filter(|last| !entry.tried.contains(last));
+            let last = last
+                .and_then(|last| {
+                    free.binary_search_by(|(index, _)| agents[*index].config.number.cmp(last)).ok()
+                })
+                .map(|found| free[found]);
+            let last =
+                last.filter(|(index, _)| agents[*index].config.works_for(&ticket.application));
+            let skills_waived = self.config.any_skill_after_s.is_some_and(|after_s| {
+                now.ms_since(ticket.entered_at) >= i64::from(after_s) * 1_000
+            });
+            let needs = (&ticket.skills, &ticket.application, skills_waived);
+            if last.is_none() && unservable.contains(&needs) {
+                continue;
+            }
+            let qualifies = |agent: &Agent| {
+                agent.works_for(&ticket.application)
+                    && (skills_waived
+                        || self
+                            .skills(ticket)
+                            .all(|(skill, level)| agent.skills.get(skill) >= Some(level)))
+            };
+            let qualified: Vec<_> = free
+                .iter()
+                .copied()
+                .filter(|(index, _)| qualifies(&agents[*index].config))
+                .collect();
+            let (chosen, reason) = match last {
+                Some(last) => (vec![last], Reason::LastCall),
+                None => (self.choose(entry, &qualified, agents), Reason::Strategy),
+            };
+            if !chosen.is_empty() {
+                let mut found = self.matched(index, &chosen, reason, agents);
+                found.decision = Decision {
+                    free: free.len(),
+                    qualified: qualified.len(),
+                    skills_waived,
+                    ..found.decision
+                };
+                return Some(found);
+            }
+            unservable.push(needs);
+        }
+        None
+    }
+
+    pub(super) fn matched(
+        &self,
+        entry: usize,
+        chosen: &[(usize, u32)],
+        reason: Reason,
+        agents: &[AgentState],
+    ) -> Match {
+        let decision = Decision {
+            queue: Arc::clone(&self.config.name),
+            agents: chosen
+                .iter()
+                .map(|(index, _)| Arc::clone(&agents[*index].config.number))
+                .collect(),
+            reason,
+            strategy: self.config.strategy,
+            tier: chosen[0].1,
+            members: self.members.len(),
+            free: chosen.len(),
+            qualified: chosen.len(),
+            skills_waived: false,
+        };
+        Match { entry, agents: chosen.iter().map(|(index, _)| *index).collect(), decision }
+    }
+
+    fn skills<'a>(&'a self, ticket: &'a Ticket) -> impl Iterator<Item = (&'a Name, &'a u32)> {
+        self.config.skills.iter().chain(&ticket.skills)
+    }
+
+    fn choose(
+        &self,
+        entry: &Entry,
+        qualified: &[(usize, u32)],
+        agents: &[AgentState],
+    ) -> Vec<(usize, u32)> {
+        let rank = |&(index, tier): &(usize, u32)| {
+            let agent = &agents[index];
+            let by_strategy = match self.config.strategy {
+                Strategy::LongestIdle | Strategy::RingAll => 0,
+                Strategy::RoundRobin => index.wrapping_sub(self.cursor),
+                Strategy::FewestCalls => agent.calls_today as usize,
+                Strategy::BestSkilled => {
+                    usize::MAX
+                        - self
+                            .skills(&entry.ticket)
+                            .filter_map(|(skill, _)| agent.config.skills.get(skill))
+                            .sum::<u32>() as usize
+                }
+            };
+            (
+                entry.tried.iter().position(|tried| *tried == agent.config.number),
+                tier,
+                by_strategy,
+                agent.idle_since,
+            )
+        };
+        let Some(best) = qualified.iter().copied().min_by_key(rank) else { return Vec::new() };
+        if self.config.strategy != Strategy::RingAll || entry.outbound.is_some() {
+            return vec![best];
+        }
+        let mut tier: Vec<_> =
+            qualified.iter().copied().filter(|(_, tier)| *tier == best.1).collect();
+        tier.sort_by_cached_key(rank);
+        tier.truncate(MAX_RING_ALL);
+        tier
+    }
+}

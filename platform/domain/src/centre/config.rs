@@ -1,0 +1,231 @@
+//! Queues and agents as calls use them: the stored documents with their defaults applied.
+#![expect(missing_docs, reason = "the resource documents describe each field")]
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use chrono_tz::Tz;
+use serde::{Deserialize, Serialize};
+
+use crate::campaign::{ContentTemplate, Variables};
+use crate::centre::{Flow, Opening, Schedule};
+use crate::contents::Content;
+use crate::{ApplicationId, Lang, Micros, Number};
+
+/// The name of a queue, flow, step or skill, or an agent's number.
+pub type Name = Arc<str>;
+/// Skills and their levels, 1 to 10.
+pub type Skills = BTreeMap<Name, u32>;
+/// Items to speak, which may contain `{variables}`.
+pub type Say = Vec<ContentTemplate>;
+
+/// One account's configuration. A call keeps the one that it started with.
+#[derive(Debug, Clone, Default)]
+pub struct Routing {
+    pub zone: Tz,
+    pub flows: BTreeMap<Name, Arc<Flow>>,
+    pub queues: BTreeMap<Name, Arc<Queue>>,
+    pub agents: BTreeMap<Name, Arc<Agent>>,
+    pub schedules: BTreeMap<Name, Arc<Schedule>>,
+}
+
+impl Routing {
+    /// The state of a schedule. A missing one is open, so that it turns no caller away.
+    pub fn opening(&self, schedule: &str, now: Micros) -> Opening {
+        self.schedules.get(schedule).map_or(Opening::Open, |found| found.at(now, self.zone))
+    }
+
+    /// Whether a queue takes calls.
+    pub fn is_open(&self, queue: &Queue, now: Micros) -> bool {
+        queue.schedule.as_ref().is_none_or(|name| self.opening(name, now) == Opening::Open)
+    }
+
+    /// Whether a destination exists. A number always does.
+    pub fn has(&self, destination: &Destination) -> bool {
+        match destination {
+            Destination::Queue(name) => self.queues.contains_key(name),
+            Destination::Flow(name) => self.flows.contains_key(name),
+            Destination::Agent(name) => self.agents.contains_key(name),
+            Destination::Number(_) => true,
+        }
+    }
+
+    /// What a phone means by the digits or name that it dialled.
+    pub fn dialled(&self, text: &str) -> Option<Destination> {
+        let internal = [Destination::Agent, Destination::Queue, Destination::Flow];
+        let internal = internal.into_iter().map(|kind| kind(text.into())).find(|to| self.has(to));
+        internal.or_else(|| Number::parse_dialable(text).ok().map(Destination::Number))
+    }
+}
+
+/// Where a call goes.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Destination {
+    Queue(Name),
+    Flow(Name),
+    Agent(Name),
+    Number(Number),
+}
+
+/// Speech with its variables filled in.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Prompt {
+    /// The media library; absent for the call's own application.
+    pub library: Option<ApplicationId>,
+    pub contents: Vec<(Content, Lang)>,
+    /// Why items were left out.
+    pub problems: Vec<String>,
+}
+
+impl Prompt {
+    /// Leaves out an item that cannot be spoken, so that the caller still hears the rest.
+    pub(crate) fn fill<'a>(
+        library: Option<&ApplicationId>,
+        say: impl IntoIterator<Item = &'a ContentTemplate>,
+        variables: &Variables,
+    ) -> Self {
+        let mut prompt = Self { library: library.cloned(), ..Self::default() };
+        for (index, item) in say.into_iter().enumerate() {
+            match item.fill(index, variables) {
+                Ok(content) => prompt.contents.push(content),
+                Err(_) => prompt
+                    .problems
+                    .push(format!("{} has no valid {} value", item.content, item.kind)),
+            }
+        }
+        prompt
+    }
+}
+
+pub(super) const fn or<const DEFAULT: u32>() -> u32 {
+    DEFAULT
+}
+
+#[derive(Debug, Clone, Deserialize)]
+pub struct Queue {
+    pub name: Name,
+    pub title: Option<String>,
+    pub application: Option<ApplicationId>,
+    #[serde(default)]
+    pub strategy: Strategy,
+    #[serde(default = "or::<5>")]
+    pub priority: u32,
+    #[serde(default)]
+    pub skills: Skills,
+    pub any_skill_after_s: Option<u32>,
+    pub same_agent_days: Option<u32>,
+    #[serde(default = "or::<20>")]
+    pub ring_s: u32,
+    #[serde(default = "or::<1>")]
+    pub pause_after_missed: u32,
+    #[serde(default)]
+    pub welcome: Say,
+    pub music: Option<String>,
+    #[serde(default)]
+    pub announcements: Vec<Announcement>,
+    #[serde(default)]
+    pub agent_hears: Say,
+    pub max_waiting: Option<usize>,
+    pub when_full: Option<Destination>,
+    pub max_wait_s: Option<u32>,
+    pub when_late: Option<Destination>,
+    pub when_nobody: Option<Destination>,
+    pub schedule: Option<Name>,
+    pub when_closed: Option<Destination>,
+    pub call_back: Option<CallBackOffer>,
+    #[serde(default)]
+    pub service_level: ServiceLevel,
+    #[serde(default)]
+    pub wrap_up_s: u32,
+    #[serde(default)]
+    pub dispositions: Vec<String>,
+    /// Absent means on.
+    pub record: Option<bool>,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Strategy {
+    #[default]
+    LongestIdle,
+    RoundRobin,
+    FewestCalls,
+    BestSkilled,
+    RingAll,
+}
+
+#[derive(Debug, Clone, Deserialize)]
+pub struct Announcement {
+    pub say: Say,
+    #[serde(default = "or::<30>")]
+    pub after_s: u32,
+    pub every_s: Option<u32>,
+}
+
+#[derive(Debug, Clone, Deserialize)]
+pub struct CallBackOffer {
+    pub after_s: u32,
+    pub say: Say,
+    pub key: char,
+}
+
+#[derive(Debug, Clone, Copy, Deserialize)]
+pub struct ServiceLevel {
+    pub percent: u32,
+    pub within_s: u32,
+}
+
+impl Default for ServiceLevel {
+    fn default() -> Self {
+        Self { percent: 80, within_s: 20 }
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+pub struct Agent {
+    pub number: Name,
+    pub name: Option<String>,
+    pub user: Option<String>,
+    pub applications: Option<Vec<ApplicationId>>,
+    #[serde(default)]
+    pub phone: PhoneType,
+    pub pstn_number: Option<Number>,
+    #[serde(default)]
+    pub reached_off_duty: bool,
+    #[serde(default)]
+    pub auto_answer: bool,
+    pub caller_id: Option<Number>,
+    pub caller_id_pool: Option<Name>,
+    /// The agent's tier in each queue.
+    #[serde(default)]
+    pub queues: BTreeMap<Name, u32>,
+    #[serde(default)]
+    pub skills: Skills,
+}
+
+impl Agent {
+    pub fn works_for(&self, application: &ApplicationId) -> bool {
+        self.applications.as_ref().is_none_or(|allowed| allowed.contains(application))
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PhoneType {
+    Sip,
+    Pstn,
+    #[default]
+    Browser,
+}
+
+impl PhoneType {
+    /// The published `phoneType`.
+    pub const fn code(self) -> &'static str {
+        match self {
+            Self::Sip => "1",
+            Self::Pstn => "2",
+            Self::Browser => "3",
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! A flow as calls use it: the stored document with its defaults applied.
+#![expect(missing_docs, reason = "the flow document describes each field")]
+
+use std::collections::BTreeMap;
+
+use serde::Deserialize;
+
+use crate::ApplicationId;
+use crate::centre::{Destination, Name, Say, Skills};
+
+use super::config::or;
+
+#[derive(Debug, Clone, Deserialize)]
+pub struct Flow {
+    pub name: Name,
+    /// The stored version; 0 for a draft.
+    #[serde(skip)]
+    pub version: i64,
+    pub application: Option<ApplicationId>,
+    pub start: Name,
+    pub steps: BTreeMap<Name, Step>,
+}
+
+#[derive(Debug, Clone, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Step {
+    Play {
+        say: Say,
+        next: Name,
+    },
+    Menu {
+        say: Say,
+        keys: BTreeMap<char, Name>,
+        #[serde(default = "or::<5>")]
+        wait_s: u32,
+        #[serde(default = "or::<2>")]
+        times: u32,
+        #[serde(default)]
+        wrong_key: Say,
+        otherwise: Name,
+    },
+    Collect {
+        say: Say,
+        keep_as: String,
+        #[serde(default = "or::<1>")]
+        min_digits: u32,
+        #[serde(default = "or::<32>")]
+        max_digits: u32,
+        end_key: Option<char>,
+        #[serde(default = "or::<5>")]
+        wait_s: u32,
+        #[serde(default = "or::<2>")]
+        times: u32,
+        next: Name,
+        otherwise: Name,
+    },
+    Hours {
+        schedule: Name,
+        open: Name,
+        closed: Name,
+        holiday: Option<Name>,
+    },
+    Choose {
+        by: String,
+        cases: BTreeMap<String, Name>,
+        otherwise: Name,
+    },
+    Ask {
+        url: String,
+        #[serde(default = "or::<5>")]
+        wait_s: u32,
+        next: Vec<Name>,
+        otherwise: Name,
+    },
+    Queue {
+        queue: Name,
+        #[serde(default = "or::<5>")]
+        priority: u32,
+        #[serde(default)]
+        skills: Skills,
+        otherwise: Option<Name>,
+    },
+    Transfer {
+        to: Destination,
+        #[serde(default = "or::<30>")]
+        ring_s: u32,
+        otherwise: Option<Name>,
+    },
+    Voicemail {
+        say: Say,
+        #[serde(default = "or::<120>")]
+        max_s: u32,
+        next: Option<Name>,
+    },
+    HangUp {
+        #[serde(default)]
+        say: Say,
+    },
+}

@@ -1,0 +1,378 @@
+//! Runs a flow. Live calls and the simulator share this state machine.
+#![expect(missing_docs, reason = "message fields are named for their contents")]
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use serde_json::{Map, Value};
+
+use crate::Micros;
+use crate::campaign::{ContentTemplate, Variables};
+use crate::centre::operation::Params;
+use crate::centre::{Destination, Flow, Name, Opening, Prompt, Routing, Say, Skills, Step};
+use crate::event::EventBody;
+
+/// A call ends after this many destinations without a key or a wait.
+pub const MAX_HOPS: u32 = 20;
+const MAX_TYPE_AHEAD: usize = 32;
+const MAX_VARIABLES: usize = 64;
+const MAX_NAME_BYTES: usize = 64;
+const MAX_VALUE_BYTES: usize = 256;
+
+/// What happened since the last [`Action`].
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Input {
+    Played,
+    Key(char),
+    /// A wait, or the longest voicemail, is over.
+    Timeout,
+    /// The back end's reply, or why there is none.
+    Reply(Result<Reply, String>),
+    /// The queue gave the caller up, or the transfer was not answered.
+    Failed,
+}
+
+/// What to do next. It replaces the previous action.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Action {
+    Say(Prompt),
+    /// Wait for a key in silence.
+    Wait {
+        seconds: u32,
+    },
+    Ask {
+        url: String,
+        wait_s: u32,
+    },
+    Queue {
+        queue: Name,
+        priority: u32,
+        skills: Skills,
+    },
+    Transfer {
+        to: Destination,
+        ring_s: u32,
+    },
+    /// Play the tone and record until `#` or the timeout.
+    Record {
+        max_s: u32,
+    },
+    HangUp,
+}
+
+/// A back end's reply to an `ask` step, or to a call that it steers.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Reply {
+    pub next: Option<Name>,
+    pub to: Option<Destination>,
+    pub keep: Variables,
+}
+
+impl Reply {
+    /// Reads a reply body. `null` and `""` mean absent, because many serialisers write them.
+    ///
+    /// # Errors
+    /// Names the field and the cause.
+    pub fn parse(body: &[u8]) -> Result<Self, String> {
+        let body = body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body).trim_ascii();
+        if body.is_empty() {
+            return Ok(Self::default());
+        }
+        let fields: Map<String, Value> =
+            serde_json::from_slice(body).map_err(|_| "expected a JSON object in UTF-8")?;
+        let object = |name: &str| match fields.get(name) {
+            None | Some(Value::Null) => Ok(Map::new()),
+            Some(Value::Object(inner)) => Ok(inner.clone()),
+            Some(_) => Err(format!("{name}: expected an object")),
+        };
+        let (kept, mut keep) = (object("keep")?, Variables::new());
+        for name in kept.keys() {
+            if name.len() > MAX_NAME_BYTES || keep.len() == MAX_VARIABLES {
+                return Err(format!(
+                    "keep: expected at most {MAX_VARIABLES} names of up to {MAX_NAME_BYTES} bytes"
+                ));
+            }
+            let value = Params(&kept)
+                .text(name, MAX_VALUE_BYTES)
+                .map_err(|error| format!("keep.{error}"))?;
+            keep.insert(name.clone(), value.unwrap_or_default());
+        }
+        Ok(Self {
+            next: Params(&fields)
+                .text("next", MAX_NAME_BYTES)
+                .map_err(|error| error.to_string())?
+                .map(Name::from),
+            to: Params(&object("to")?)
+                .destination("agent")
+                .map_err(|error| format!("to.{error}"))?,
+            keep,
+        })
+    }
+}
+
+/// What a call carries from one flow to the next.
+#[derive(Debug, Default)]
+pub struct Context {
+    pub routing: Arc<Routing>,
+    pub now: Micros,
+    /// `caller`, `called`, and what steps have kept.
+    pub variables: Variables,
+    /// Keys pressed before a step asked for them.
+    pub type_ahead: VecDeque<char>,
+    /// Timeline events, for the caller to drain.
+    pub events: Vec<EventBody>,
+}
+
+impl Context {
+    pub(crate) fn keep(&mut self, variables: Variables) {
+        for (name, value) in variables {
+            let has_room =
+                self.variables.len() < 2 * MAX_VARIABLES || self.variables.contains_key(&name);
+            if has_room && !matches!(name.as_str(), "caller" | "called") {
+                self.variables.insert(name, value);
+            }
+        }
+    }
+}
+
+/// A caller's position in a flow.
+#[derive(Debug)]
+pub struct Ivr {
+    flow: Arc<Flow>,
+    step: Name,
+    tries: u32,
+    digits: String,
+    is_recording: bool,
+    /// Callers press the end key even after the last possible digit.
+    spare_end_key: Option<char>,
+}
+
+impl Ivr {
+    pub fn start(flow: Arc<Flow>, context: &mut Context) -> (Self, Action) {
+        let step = Arc::clone(&flow.start);
+        let mut ivr = Self {
+            flow,
+            step: Arc::clone(&step),
+            tries: 0,
+            digits: String::new(),
+            is_recording: false,
+            spare_end_key: None,
+        };
+        let action = ivr.enter(Some(&step), context);
+        let action = ivr.use_type_ahead(context).unwrap_or(action);
+        (ivr, action)
+    }
+
+    /// The flow and the step.
+    pub fn position(&self) -> (Name, Name) {
+        (Arc::clone(&self.flow.name), Arc::clone(&self.step))
+    }
+
+    /// Whether the current step handles [`Input::Failed`] itself.
+    pub fn has_otherwise(&self) -> bool {
+        matches!(
+            self.flow.steps.get(&self.step),
+            Some(
+                Step::Queue { otherwise: Some(_), .. } | Step::Transfer { otherwise: Some(_), .. }
+            )
+        )
+    }
+
+    /// Returns `None` if the previous action continues.
+    pub fn on(&mut self, input: Input, context: &mut Context) -> Option<Action> {
+        let action = self.step_on(input, context);
+        self.use_type_ahead(context).or(action)
+    }
+
+    fn use_type_ahead(&mut self, context: &mut Context) -> Option<Action> {
+        let mut action = None;
+        while matches!(
+            self.flow.steps.get(&self.step),
+            Some(Step::Menu { .. } | Step::Collect { .. })
+        ) && let Some(key) = context.type_ahead.pop_front()
+        {
+            action = self.step_on(Input::Key(key), context).or(action);
+        }
+        action
+    }
+
+    fn step_on(&mut self, input: Input, context: &mut Context) -> Option<Action> {
+        if self.spare_end_key.take().is_some_and(|key| input == Input::Key(key)) {
+            return None;
+        }
+        let flow = Arc::clone(&self.flow);
+        let next = match (flow.steps.get(&self.step)?, input) {
+            (Step::Play { next, .. }, Input::Played) => Some(next),
+            (Step::Play { .. } | Step::Ask { .. }, Input::Key(key)) => {
+                if context.type_ahead.len() < MAX_TYPE_AHEAD {
+                    context.type_ahead.push_back(key);
+                }
+                return None;
+            }
+            (Step::Menu { times, otherwise, .. }, Input::Played) if self.tries >= *times => {
+                Some(otherwise)
+            }
+            (Step::Menu { wait_s, .. } | Step::Collect { wait_s, .. }, Input::Played) => {
+                return Some(Action::Wait { seconds: *wait_s });
+            }
+            (Step::Menu { say, keys, times, wrong_key, otherwise, .. }, Input::Key(key)) => {
+                context.events.push(EventBody::MenuKey { key, is_valid: keys.contains_key(&key) });
+                if !keys.contains_key(&key) {
+                    context.type_ahead.clear();
+                    self.tries += 1;
+                    if self.tries < *times {
+                        return Some(self.say(wrong_key.iter().chain(say), context));
+                    }
+                    if self.tries == *times && !wrong_key.is_empty() {
+                        return Some(self.say(wrong_key, context));
+                    }
+                }
+                keys.get(&key).or(Some(otherwise))
+            }
+            (Step::Menu { say, times, otherwise, .. }, Input::Timeout) => {
+                return Some(self.retry(say, *times, otherwise, context));
+            }
+            (
+                Step::Collect {
+                    say,
+                    keep_as,
+                    min_digits,
+                    max_digits,
+                    end_key,
+                    wait_s,
+                    times,
+                    next,
+                    otherwise,
+                },
+                input @ (Input::Key(_) | Input::Timeout),
+            ) => {
+                let end_key = end_key.unwrap_or('#');
+                if let Input::Key(key) = input
+                    && key != end_key
+                {
+                    self.digits.push(key);
+                    if self.digits.len() < *max_digits as usize {
+                        return Some(Action::Wait { seconds: *wait_s });
+                    }
+                    self.spare_end_key = Some(end_key);
+                }
+                let digits = std::mem::take(&mut self.digits);
+                if digits.len() < *min_digits as usize {
+                    return Some(self.retry(say, *times, otherwise, context));
+                }
+                context.variables.insert(keep_as.clone(), digits);
+                Some(next)
+            }
+            (Step::Ask { next, otherwise, .. }, Input::Reply(reply)) => {
+                let chosen = reply.and_then(|reply| {
+                    let step = next
+                        .iter()
+                        .find(|step| reply.next.as_ref().is_none_or(|named| named == *step));
+                    context.keep(reply.keep);
+                    step.ok_or_else(|| format!("next: expected one of {}", next.join(", ")))
+                });
+                Some(chosen.unwrap_or_else(|why| {
+                    context.events.push(EventBody::AskFailed { why });
+                    otherwise
+                }))
+            }
+            (Step::Queue { otherwise, .. } | Step::Transfer { otherwise, .. }, Input::Failed) => {
+                otherwise.as_ref()
+            }
+            (Step::Voicemail { max_s, .. }, Input::Played) if !self.is_recording => {
+                self.is_recording = true;
+                return Some(Action::Record { max_s: *max_s });
+            }
+            (Step::Voicemail { next, .. }, Input::Timeout | Input::Key('#'))
+                if self.is_recording =>
+            {
+                next.as_ref()
+            }
+            (Step::HangUp { .. }, Input::Played) => None,
+            _ => return None,
+        };
+        Some(self.enter(next, context))
+    }
+
+    fn retry(&mut self, say: &Say, times: u32, otherwise: &Name, context: &mut Context) -> Action {
+        self.tries += 1;
+        context.type_ahead.clear();
+        if self.tries < times {
+            self.say(say, context)
+        } else {
+            self.enter(Some(otherwise), context)
+        }
+    }
+
+    fn say<'a>(
+        &self,
+        say: impl IntoIterator<Item = &'a ContentTemplate>,
+        context: &Context,
+    ) -> Action {
+        Action::Say(Prompt::fill(self.flow.application.as_ref(), say, &context.variables))
+    }
+
+    fn enter(&mut self, step: Option<&Name>, context: &mut Context) -> Action {
+        let Some(mut name) = step else { return Action::HangUp };
+        (self.tries, self.is_recording) = (0, false);
+        // Bounded, in case a stored flow has a loop of branches.
+        for _ in 0..self.flow.steps.len() {
+            let Some(step) = self.flow.steps.get(name) else { break };
+            self.step = Arc::clone(name);
+            let (flow, entered) = self.position();
+            context.events.push(EventBody::FlowStep {
+                flow,
+                version: self.flow.version,
+                step: entered,
+            });
+            name = match step {
+                Step::Hours { schedule, open, closed, holiday } => {
+                    match context.routing.opening(schedule, context.now) {
+                        Opening::Open => open,
+                        Opening::Closed => closed,
+                        Opening::Holiday => holiday.as_ref().unwrap_or(closed),
+                    }
+                }
+                Step::Choose { by, cases, otherwise } => {
+                    choose(cases, context.variables.get(by).map_or("", String::as_str))
+                        .unwrap_or(otherwise)
+                }
+                Step::HangUp { say } if say.is_empty() => break,
+                Step::Play { say, .. }
+                | Step::Menu { say, .. }
+                | Step::Collect { say, .. }
+                | Step::HangUp { say } => return self.say(say, context),
+                Step::Voicemail { say, .. } => {
+                    context.type_ahead.clear();
+                    return self.say(say, context);
+                }
+                Step::Ask { url, wait_s, .. } => {
+                    return Action::Ask { url: url.clone(), wait_s: *wait_s };
+                }
+                Step::Queue { queue, priority, skills, .. } => {
+                    context.type_ahead.clear();
+                    return Action::Queue {
+                        queue: Arc::clone(queue),
+                        priority: *priority,
+                        skills: skills.clone(),
+                    };
+                }
+                Step::Transfer { to, ring_s, .. } => {
+                    if !matches!(to, Destination::Flow(_)) {
+                        context.type_ahead.clear();
+                    }
+                    return Action::Transfer { to: to.clone(), ring_s: *ring_s };
+                }
+            };
+        }
+        Action::HangUp
+    }
+}
+
+/// The exact case, else the longest matching prefix.
+fn choose<'a>(cases: &'a BTreeMap<String, Name>, value: &str) -> Option<&'a Name> {
+    let prefixes = cases
+        .iter()
+        .filter(|(case, _)| case.strip_suffix('*').is_some_and(|prefix| value.starts_with(prefix)));
+    cases.get(value).or_else(|| prefixes.max_by_key(|(case, _)| case.len()).map(|(_, step)| step))
+}

@@ -1,0 +1,16 @@
+//! The contact centre's rules: routing configuration, the IVR, the ACD and agent operations.
+//! `conversation::centre` applies them to a call.
+
+pub mod acd;
+mod config;
+mod flow;
+pub mod ivr;
+pub mod operation;
+mod schedule;
+
+pub use config::{
+    Agent, Announcement, CallBackOffer, Destination, Name, PhoneType, Prompt, Queue, Routing, Say,
+    ServiceLevel, Skills, Strategy,
+};
+pub use flow::{Flow, Step};
+pub use schedule::{Opening, Schedule};

@@ -1,0 +1,277 @@
+//! What an agent can do. CTI and the REST API share these names and parameters.
+#![expect(missing_docs, reason = "docs/CTI.md describes each operation")]
+
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use crate::Number;
+use crate::centre::{Destination, Name, PhoneType};
+use crate::error_code;
+
+const MAX_NAME_BYTES: usize = 64;
+const MAX_TEXT_BYTES: usize = 256;
+const MAX_CAUSE_CHARS: usize = 64;
+const MAX_DIGITS: usize = 32;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Operation {
+    Status(StatusChange),
+    /// `number` may be a token from `encryptNumber`.
+    CallOut {
+        number: String,
+        user_data: Option<String>,
+    },
+    Answer,
+    Call(CallControl),
+    Supervise {
+        mode: Supervision,
+        agent: Name,
+    },
+    Disposition(String),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StatusChange {
+    Login { phone: Option<PhoneType>, is_ready: bool },
+    Logout,
+    Ready,
+    Pause(String),
+}
+
+/// An operation on the agent's current call.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum CallControl {
+    HangUp,
+    Bridge,
+    Hold(bool),
+    Mute(bool),
+    Transfer(Destination),
+    Consult(Destination),
+    ConsultCancel,
+    ConsultComplete,
+    Conference,
+    SendDtmf(String),
+}
+
+impl CallControl {
+    /// The operation's published name.
+    pub const fn name(&self) -> &'static str {
+        match self {
+            Self::HangUp => "hangup",
+            Self::Bridge => "bridge",
+            Self::Hold(true) => "holdCall",
+            Self::Hold(false) => "retrieveCall",
+            Self::Mute(true) => "mute",
+            Self::Mute(false) => "unmute",
+            Self::Transfer(_) => "transfer",
+            Self::Consult(_) => "consult",
+            Self::ConsultCancel => "consultCancel",
+            Self::ConsultComplete => "consultComplete",
+            Self::Conference => "conference",
+            Self::SendDtmf(_) => "sendDtmf",
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Supervision {
+    Monitor,
+    Whisper,
+    Barge,
+}
+
+impl Supervision {
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Monitor => "monitor",
+            Self::Whisper => "whisper",
+            Self::Barge => "barge",
+        }
+    }
+}
+
+/// Why a valid operation was refused. Nothing has changed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Refused {
+    SignedOff,
+    InCall,
+    NoCall,
+    CallState,
+    NoPhone,
+    TargetUnavailable,
+}
+
+/// A missing or invalid parameter.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{field}: {problem}")]
+pub struct BadParam {
+    pub field: String,
+    pub problem: String,
+}
+
+fn bad(field: &str, problem: impl Into<String>) -> BadParam {
+    BadParam { field: field.to_owned(), problem: problem.into() }
+}
+
+/// JSON parameters. Numbers and booleans count as text; `null` and `""` as absent.
+#[derive(Debug, Clone, Copy)]
+pub struct Params<'a>(pub &'a Map<String, Value>);
+
+impl Params<'_> {
+    pub fn text(self, field: &str, max_bytes: usize) -> Result<Option<String>, BadParam> {
+        let text = match self.0.get(field) {
+            None | Some(Value::Null) => return Ok(None),
+            Some(Value::String(text)) => text.clone(),
+            Some(Value::Array(_) | Value::Object(_)) => {
+                return Err(bad(field, "expected a string"));
+            }
+            Some(scalar) => scalar.to_string(),
+        };
+        if text.len() > max_bytes {
+            return Err(bad(field, format!("expected at most {max_bytes} bytes")));
+        }
+        if text.contains('\0') {
+            return Err(bad(field, "must not contain NUL"));
+        }
+        Ok(Some(text).filter(|text| !text.is_empty()))
+    }
+
+    pub fn required(self, field: &str, max_bytes: usize) -> Result<String, BadParam> {
+        self.text(field, max_bytes)?.ok_or_else(|| bad(field, "is required"))
+    }
+
+    pub fn flag(self, field: &str) -> Result<bool, BadParam> {
+        let values = [("true", true), ("1", true), ("false", false), ("0", false)];
+        Ok(self.one_of(field, &values)?.unwrap_or(false))
+    }
+
+    fn one_of<T: Copy>(self, field: &str, values: &[(&str, T)]) -> Result<Option<T>, BadParam> {
+        let Some(text) = self.text(field, MAX_NAME_BYTES)? else { return Ok(None) };
+        let found = values.iter().find(|(name, _)| *name == text.trim());
+        let names: Vec<&str> = values.iter().map(|(name, _)| *name).collect();
+        found
+            .map(|(_, value)| Some(*value))
+            .ok_or_else(|| bad(field, format!("expected one of {}", names.join(", "))))
+    }
+
+    pub(super) fn destination(self, agent: &str) -> Result<Option<Destination>, BadParam> {
+        let mut found = None;
+        for field in [agent, "number", "queue", "flow"] {
+            let Some(text) = self.text(field, MAX_NAME_BYTES)? else { continue };
+            let to = match field {
+                "queue" => Destination::Queue(text.trim().into()),
+                "flow" => Destination::Flow(text.trim().into()),
+                "number" => Destination::Number(
+                    Number::parse_dialable(&text).map_err(|error| bad(field, error.to_string()))?,
+                ),
+                _ => Destination::Agent(text.trim().into()),
+            };
+            if found.replace(to).is_some() {
+                return Err(bad(
+                    field,
+                    format!("expected only one of {agent}, number, queue and flow"),
+                ));
+            }
+        }
+        Ok(found)
+    }
+}
+
+impl Operation {
+    /// Reads an operation by its published name.
+    pub fn parse(name: &str, params: Params<'_>) -> Result<Self, BadParam> {
+        use CallControl::{Bridge, Conference, ConsultCancel, ConsultComplete, HangUp, Hold, Mute};
+        let plain = [
+            HangUp,
+            Bridge,
+            Hold(true),
+            Hold(false),
+            Mute(true),
+            Mute(false),
+            ConsultCancel,
+            ConsultComplete,
+            Conference,
+        ];
+        if let Some(control) = plain.into_iter().find(|control| control.name() == name) {
+            return Ok(Self::Call(control));
+        }
+        let modes = [Supervision::Monitor, Supervision::Whisper, Supervision::Barge];
+        if let Some(mode) = modes.into_iter().find(|mode| mode.name() == name) {
+            return Ok(Self::Supervise {
+                mode,
+                agent: params.required("agentNo", MAX_NAME_BYTES)?.trim().into(),
+            });
+        }
+        Ok(match name {
+            "login" => {
+                let phones = [PhoneType::Sip, PhoneType::Pstn, PhoneType::Browser]
+                    .map(|phone| (phone.code(), phone));
+                Self::Status(StatusChange::Login {
+                    phone: params.one_of("phoneType", &phones)?,
+                    is_ready: params
+                        .one_of("workStatus", &[("1", true), ("2", false)])?
+                        .unwrap_or(true),
+                })
+            }
+            "logout" => Self::Status(StatusChange::Logout),
+            "ready" => Self::Status(StatusChange::Ready),
+            "pause" => {
+                let cause = params
+                    .text("pauseCause", MAX_TEXT_BYTES)?
+                    .or(params.text("description", MAX_TEXT_BYTES)?)
+                    .unwrap_or_default();
+                if cause.chars().count() > MAX_CAUSE_CHARS {
+                    return Err(bad(
+                        "pauseCause",
+                        format!("expected at most {MAX_CAUSE_CHARS} characters"),
+                    ));
+                }
+                Self::Status(StatusChange::Pause(cause))
+            }
+            "callOut" => Self::CallOut {
+                number: params.required("userNumber", MAX_TEXT_BYTES)?,
+                user_data: params.text("userData", MAX_TEXT_BYTES)?,
+            },
+            "answer" => Self::Answer,
+            "transfer" => match params.destination("agentNo")? {
+                Some(to) => Self::Call(CallControl::Transfer(to)),
+                None => {
+                    return Err(bad("agentNo", "expected one of agentNo, number, queue and flow"));
+                }
+            },
+            "consult" => match params.destination("agentNo")? {
+                Some(to @ (Destination::Agent(_) | Destination::Number(_))) => {
+                    Self::Call(CallControl::Consult(to))
+                }
+                _ => return Err(bad("agentNo", "expected agentNo or number")),
+            },
+            "sendDtmf" => {
+                let digits = params.required("digits", MAX_DIGITS)?;
+                if !digits.chars().all(|key| matches!(key, '0'..='9' | '*' | '#')) {
+                    return Err(bad("digits", "expected only 0-9, * and #"));
+                }
+                Self::Call(CallControl::SendDtmf(digits))
+            }
+            "disposition" => Self::Disposition(params.required("disposition", MAX_TEXT_BYTES)?),
+            _ => return Err(bad("op", "unknown operation")),
+        })
+    }
+}
+
+impl Refused {
+    pub const fn code(self) -> crate::ErrorCode {
+        match self {
+            Self::SignedOff => error_code::AGENT_SIGNED_OFF,
+            Self::InCall => error_code::AGENT_IN_CALL,
+            Self::NoCall => error_code::NO_CALL,
+            Self::CallState => error_code::INVALID_CALL_STATE,
+            Self::NoPhone => error_code::PHONE_UNAVAILABLE,
+            Self::TargetUnavailable => error_code::TARGET_UNAVAILABLE,
+        }
+    }
+}

@@ -1,0 +1,183 @@
+//! The parties other than the customer, and their call events.
+
+use std::sync::Arc;
+
+use super::{AgentEvent, CallEvent, Centre, Effect, Subtype};
+use crate::centre::Name;
+use crate::centre::acd::{Assignment, Request};
+use crate::centre::operation::Supervision;
+use crate::conversation::Party;
+use crate::conversation::core::Core;
+
+/// What a member does in the call.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) enum Part {
+    /// Rung for a customer who has nobody yet.
+    Offered,
+    /// Has the customer. There is at most one.
+    Owner,
+    /// Rung to take the customer over.
+    Transfer,
+    Consulted {
+        is_in_conference: bool,
+    },
+    Supervisor {
+        mode: Supervision,
+        agent: Name,
+    },
+    /// The owner's SIP phone, consulting on its second line.
+    SecondLine,
+    /// An agent who called a colleague, queue or flow, and so is the customer.
+    Caller,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct Member {
+    pub(super) party: Party,
+    pub(super) part: Part,
+    /// Absent for an outside number.
+    pub(super) assignment: Option<Assignment>,
+    pub(super) is_muted: bool,
+    /// Has picked up and heard its prompt.
+    pub(super) is_ready: bool,
+    pub(super) is_bridged: bool,
+    /// Its SIP phone answers by itself, so the call waits for `bridge`.
+    pub(super) awaits_bridge: bool,
+    /// The leg that its own call events describe.
+    pub(super) own: Option<Subject>,
+    /// The transfer or consultation that it has started.
+    pub(super) side: Option<Subject>,
+}
+
+/// A leg as an agent's call events describe it.
+#[derive(Debug, Clone)]
+pub(super) struct Subject {
+    pub(super) party: Party,
+    pub(super) subtype: Subtype,
+    pub(super) co_agent: Option<Name>,
+    pub(super) has_rung: bool,
+}
+
+impl Subject {
+    pub(super) fn new(party: Party, subtype: Subtype, co_agent: Option<Name>) -> Self {
+        Self { party, subtype, co_agent, has_rung: false }
+    }
+}
+
+impl Member {
+    pub(super) fn new(party: Party, part: Part, assignment: Option<Assignment>) -> Self {
+        Self {
+            party,
+            part,
+            assignment,
+            is_muted: false,
+            is_ready: false,
+            is_bridged: false,
+            awaits_bridge: false,
+            own: None,
+            side: None,
+        }
+    }
+
+    pub(super) fn agent(&self) -> Option<Name> {
+        self.assignment.as_ref().map(|assignment| Arc::clone(&assignment.agent.number))
+    }
+
+    pub(super) fn notify(&self, event: AgentEvent, core: &mut Core) {
+        if let Some(agent) = self.agent() {
+            core.put(Effect::Agent(agent, event));
+        }
+    }
+
+    pub(super) fn notify_supervisor(&self, state: &'static str, core: &mut Core) {
+        if let Part::Supervisor { mode, agent } = self.part.clone() {
+            self.notify(AgentEvent::Supervise { mode, state, agent }, core);
+        }
+    }
+
+    pub(super) fn bridge(&mut self, core: &mut Core) {
+        if !std::mem::replace(&mut self.is_bridged, true)
+            && let Some(agent) = self.agent()
+        {
+            core.put(Effect::Acd(Request::Bridged(agent)));
+        }
+    }
+}
+
+impl Centre {
+    pub(super) fn member(&mut self, party: Party) -> Option<&mut Member> {
+        self.members.iter_mut().find(|member| member.party == party)
+    }
+
+    pub(super) fn owner(&self) -> Option<&Member> {
+        self.members.iter().find(|member| member.part == Part::Owner)
+    }
+
+    /// The target of the transfer or consultation in progress.
+    pub(super) fn second(&self) -> Option<&Member> {
+        self.members
+            .iter()
+            .find(|member| matches!(member.part, Part::Transfer | Part::Consulted { .. }))
+    }
+
+    pub(super) fn visit_key(&self) -> Option<(Name, u16)> {
+        self.serving().map(|visit| (Arc::clone(&visit.queue.name), visit.record.number))
+    }
+
+    pub(super) fn emit(
+        &self,
+        member: &Member,
+        subject: &Subject,
+        (name, cause): (&'static str, &'static str),
+        is_last: bool,
+        core: &mut Core,
+    ) {
+        let Some(Assignment { phone, .. }) = member.assignment else { return };
+        let state = if is_last {
+            "idle"
+        } else if member.is_bridged {
+            "connected"
+        } else {
+            "ringing"
+        };
+        let Subject { party, subtype, co_agent, .. } = subject.clone();
+        let is_bridged = member.is_bridged && name == "answered";
+        member.notify(
+            AgentEvent::Call(CallEvent {
+                name,
+                subtype,
+                party,
+                state,
+                is_bridged,
+                cause,
+                co_agent,
+                phone,
+                visit: self.visit_key(),
+            }),
+            core,
+        );
+    }
+
+    /// Sends an event of a leg to each agent whose events describe it.
+    pub(super) fn report(&self, party: Party, name: &'static str, core: &mut Core) {
+        for member in &self.members {
+            for subject in
+                member.own.iter().chain(&member.side).filter(|subject| subject.party == party)
+            {
+                self.emit(member, subject, (name, ""), false, core);
+            }
+        }
+    }
+
+    pub(super) fn report_ringing(&mut self, party: Party, core: &mut Core) {
+        let mut is_new = false;
+        for subject in
+            self.members.iter_mut().flat_map(|member| member.own.iter_mut().chain(&mut member.side))
+        {
+            is_new |= subject.party == party && !std::mem::replace(&mut subject.has_rung, true);
+        }
+        if is_new {
+            self.report(party, "ringing", core);
+        }
+    }
+}

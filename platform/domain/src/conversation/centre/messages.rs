@@ -1,0 +1,204 @@
+//! The plan, inputs and effects of a contact-centre call.
+#![expect(missing_docs, reason = "message fields are named for their contents")]
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::campaign::Variables;
+use crate::centre::acd::{Assignment, Exit, Notice, Request, Ticket};
+use crate::centre::operation::{CallControl, Refused, Supervision};
+use crate::centre::{Destination, Name, PhoneType, Prompt, Routing, ivr};
+use crate::conversation::{DialOptions, Party};
+use crate::{ApplicationId, Micros, Number};
+
+/// How a call starts.
+#[derive(Debug)]
+pub struct Plan {
+    pub origin: Origin,
+    pub routing: Arc<Routing>,
+    pub application: ApplicationId,
+    /// `caller` (the customer), `called`, and any data for the screen pop.
+    pub variables: Variables,
+    /// Whether to record calls that no queue connected.
+    pub record: bool,
+    /// Timeouts for legs that have no `ring_s`.
+    pub dial: DialOptions,
+}
+
+#[derive(Debug, Clone)]
+pub enum Origin {
+    /// A customer calls. Without a destination, the back end chooses one.
+    Inbound(Option<Destination>),
+    /// An agent calls, from PhoneKit or from a phone's keypad.
+    Agent { assignment: Assignment, to: Destination, is_keypad: bool },
+    /// We dial a customer, play the greeting, and queue them.
+    Outbound { customer: Number, greeting: Prompt, ticket: Ticket },
+}
+
+/// An input that only contact-centre calls have.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Message {
+    Acd(Notice),
+    /// Answers [`Effect::Ask`].
+    Reply(Result<ivr::Reply, String>),
+    /// Answers [`Effect::StoreCallBack`].
+    CallBackStored(bool),
+    /// Answered with exactly one [`Effect::Reply`], unless the call is ending.
+    Command(Name, Command),
+    /// A SIP phone held or resumed a leg.
+    PhoneHold(Party, bool),
+    /// A SIP phone sent REFER. `None` is a target that cannot be dialled.
+    Refer(Party, Option<CallControl>),
+}
+
+/// What an agent asks of a call.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Command {
+    Control(CallControl),
+    Supervise {
+        mode: Supervision,
+        agent: Name,
+    },
+    /// The agent's SIP phone calls on a second line, to consult.
+    SecondLine(Destination),
+}
+
+/// An effect that only contact-centre calls have.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Effect {
+    /// Precedes every other output for the leg.
+    NewLeg {
+        party: Party,
+        target: Target,
+        info: LegInfo,
+    },
+    LegChanged(Party, LegInfo),
+    /// Send 180 on an inbound leg.
+    Ring(Party),
+    Answer(Party),
+    /// The audio of the next `Prompt` or `QueueMusic` segment.
+    Load(Prompt),
+    Acd(Request),
+    /// POST to an `ask` step's URL, or else to the application's `inbound_url`.
+    Ask {
+        url: Option<String>,
+        step: Option<(Name, Name)>,
+        wait_s: u32,
+    },
+    /// The next recording is a voicemail, taken at this flow and step.
+    Voicemail(Name, Name),
+    StoreCallBack(Ticket),
+    Visit(Visit),
+    Agent(Name, AgentEvent),
+    Reply(Result<(), Refused>),
+    ReferResult(Party, u16),
+    SendDtmf(Party, String),
+}
+
+/// The far end of a new leg.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Target {
+    /// The INVITE that has just arrived.
+    Incoming,
+    /// A number over a trunk. `by` is the agent whose caller ID applies.
+    Number { to: Number, by: Option<Name> },
+    /// The SIP phone or WebPhone that the leg's info names.
+    Phone { auto_answer: bool },
+}
+
+/// What is stored with a contact-centre leg.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LegInfo {
+    pub role: LegRole,
+    pub endpoint: PhoneType,
+    pub is_inbound: bool,
+    pub agent: Option<Name>,
+    pub queue: Option<Name>,
+}
+
+impl LegInfo {
+    /// The customer's leg over a trunk.
+    pub const fn customer(is_inbound: bool) -> Self {
+        Self {
+            role: LegRole::Customer,
+            endpoint: PhoneType::Pstn,
+            is_inbound,
+            agent: None,
+            queue: None,
+        }
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LegRole {
+    Customer,
+    /// Talked to the customer, or dialled them.
+    Handler,
+    /// Was rung or consulted, but did not talk to the customer.
+    Offered,
+    Supervisor,
+}
+
+impl LegRole {
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Customer => "customer",
+            Self::Handler => "handler",
+            Self::Offered => "offered",
+            Self::Supervisor => "supervisor",
+        }
+    }
+}
+
+/// One stay in a queue, the unit of queue reports.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Visit {
+    pub number: u16,
+    pub queue: Name,
+    pub entered_at: Micros,
+    /// Absent while the caller waits.
+    pub exit: Option<Exit>,
+    pub wait_ms: i64,
+    /// The queue's service-level threshold at the time.
+    pub within_s: u32,
+    pub agent: Option<Name>,
+    pub talk_ms: i64,
+    pub hold_ms: i64,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum AgentEvent {
+    Call(CallEvent),
+    Hold(bool),
+    Mute(bool),
+    Supervise { mode: Supervision, state: &'static str, agent: Name },
+}
+
+/// The call-specific part of a published call event.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CallEvent {
+    pub name: &'static str,
+    pub subtype: Subtype,
+    /// The leg that was rung.
+    pub party: Party,
+    pub state: &'static str,
+    pub is_bridged: bool,
+    /// `failedCause` or `completedCause`.
+    pub cause: &'static str,
+    pub co_agent: Option<Name>,
+    pub phone: PhoneType,
+    /// The queue and the visit's number.
+    pub visit: Option<(Name, u16)>,
+}
+
+/// The published `callSubtype`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Subtype {
+    Customer = 1,
+    Agent = 2,
+    Transfer = 3,
+    ConsultIn = 4,
+    ConsultOut = 5,
+}

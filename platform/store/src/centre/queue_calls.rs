@@ -1,0 +1,117 @@
+//! Customers to dial into a queue: promised call-backs, and calls requested through the API.
+
+use sea_orm::ConnectionTrait;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use yunling_domain::campaign::Variables;
+use yunling_domain::centre::acd::Ticket;
+use yunling_domain::{AccountId, ConversationId, Micros, Number};
+
+use crate::StoreError;
+use crate::backend;
+use crate::backend::values;
+
+/// A row stays until the customer answers or its tries are used up.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct QueueCall {
+    /// Also the conversation ID of the first try.
+    pub id: ConversationId,
+    /// The customer.
+    pub to: Number,
+    /// The caller ID, or the inbound number of a call-back.
+    pub from: Option<Number>,
+    /// Takes precedence over `from`.
+    pub caller_id_pool: Option<String>,
+    /// The place in the queue.
+    pub ticket: Ticket,
+    /// Data for the screen pop.
+    pub variables: Variables,
+    /// Returned in events and the CDR.
+    pub user_data: Option<String>,
+    /// Whether the customer asked for it.
+    pub is_call_back: bool,
+    /// Whether the customer's number is masked.
+    pub is_masked: bool,
+    /// How often it was dialled.
+    #[serde(skip)]
+    pub tries: i32,
+    /// The earliest time of the next try.
+    #[serde(skip)]
+    pub due_at: Micros,
+}
+
+/// Stores a new call.
+pub async fn insert(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    call: &QueueCall,
+) -> Result<(), StoreError> {
+    let sql = "INSERT INTO queue_call (account, id, queue, spec, tries, due_at, created_at) \
+               VALUES (?, ?, ?, ?, 0, ?, ?)";
+    backend::execute(
+        tx,
+        sql,
+        values![
+            account.as_str(),
+            call.id.as_str(),
+            &*call.ticket.queue,
+            json!(call),
+            call.due_at.0,
+            call.ticket.entered_at.0
+        ],
+    )
+    .await
+    .map(drop)
+}
+
+/// An account's calls, oldest first.
+pub async fn all(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+) -> Result<Vec<QueueCall>, StoreError> {
+    let sql =
+        "SELECT spec, tries, due_at FROM queue_call WHERE account = ? ORDER BY created_at, id";
+    let read = |(spec, tries, due_at): (Value, i32, i64)| {
+        let call = serde_json::from_value(spec)
+            .inspect_err(|error| tracing::error!(%error, "skipped an invalid queue call"))
+            .ok()?;
+        Some(QueueCall { tries, due_at: Micros(due_at), ..call })
+    };
+    Ok(backend::query(connection, sql, values![account.as_str()])
+        .await?
+        .into_iter()
+        .filter_map(read)
+        .collect())
+}
+
+/// Counts a try. Returns false if another node took it or the call is gone.
+pub async fn claim(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    call: &QueueCall,
+    retry_at: Micros,
+) -> Result<bool, StoreError> {
+    let sql = "UPDATE queue_call SET tries = tries + 1, due_at = ? WHERE id = ? AND account = ? AND tries = ?";
+    Ok(backend::execute(
+        tx,
+        sql,
+        values![retry_at.0, call.id.as_str(), account.as_str(), call.tries],
+    )
+    .await?
+        == 1)
+}
+
+/// Removes a call.
+pub async fn delete(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &ConversationId,
+) -> Result<(), StoreError> {
+    backend::execute(
+        tx,
+        "DELETE FROM queue_call WHERE id = ? AND account = ?",
+        values![id.as_str(), account.as_str()],
+    )
+    .await
+    .map(drop)
+}
