@@ -15,9 +15,11 @@ use poem::http::header::{
 use poem::{EndpointExt as _, Request, Response, Result, Route, get};
 
 /// Nothing from another host, no script or style within the page, and nobody may frame it.
+/// `frame-src` is for the phone bar; `connect-src 'self'` includes its WebSockets.
 const POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; \
                       img-src 'self' data: blob:; media-src 'self' blob:; connect-src 'self'; \
-                      form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
+                      frame-src 'self'; form-action 'self'; base-uri 'none'; \
+                      frame-ancestors 'none'";
 
 /// What is there instead where the binary was built without the console.
 const PLACEHOLDER: &str = include_str!("no_console.html");
