@@ -2,6 +2,7 @@ use crate::AppError;
 use crate::accounts::sign_in::SignInContext;
 use crate::batches::submit::BatchRoom;
 use crate::cdrs::exports::ExportContext;
+use crate::compliance::caller_id_pools::Rotation;
 use crate::config::directory;
 use crate::config::directory::{Directory, MediaCache};
 use crate::config::settings::Settings;
@@ -88,6 +89,7 @@ struct Inner {
     media: MediaCache,
     import_room: ImportRoom,
     batch_room: BatchRoom,
+    rotation: Rotation,
     queue_capacity: QueueCapacity,
     trunks: Trunks,
     /// The version of the directory in force, for those who follow it.
@@ -129,6 +131,7 @@ impl App {
             media,
             import_room: ImportRoom::default(),
             batch_room: BatchRoom::default(),
+            rotation: Rotation::default(),
             queue_capacity: QueueCapacity::default(),
             trunks: Trunks::default(),
             moved: watch::Sender::new(-1),
@@ -322,6 +325,10 @@ impl App {
     /// Room for batches on their way in.
     pub fn batch_room(&self) -> &BatchRoom {
         &self.0.batch_room
+    }
+
+    pub(crate) fn rotation(&self) -> &Rotation {
+        &self.0.rotation
     }
 
     /// The SIP messages of the conversations that run here.

@@ -5,6 +5,7 @@
 //! by a folder of studio recordings ([`Packs::load`]). [`speak`] turns a reading into the pieces to
 //! play, and [`import`] takes a tenant's own recording.
 
+pub mod area;
 mod audio_error;
 mod decode;
 mod encoded;

@@ -42,6 +42,7 @@ pub mod audit;
 pub mod backup;
 pub mod batches;
 pub mod call_counts;
+pub mod caller_ids;
 pub mod calls;
 pub mod campaigns;
 pub mod cdrs;

@@ -82,7 +82,8 @@ impl Line {
 }
 
 /// What there is to choose from.
-pub(super) enum Choice<'a> {
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Choice<'a> {
     /// This one; absent: the application's first.
     Show(Option<&'a str>),
     /// All rest; the first one until then.
@@ -92,7 +93,7 @@ pub(super) enum Choice<'a> {
 impl Lines {
     /// Which of `pool` a call to this callee shows at `at`. `avoid` is passed over where there is
     /// another one.
-    pub(super) fn choose<'a>(
+    pub fn choose<'a>(
         &self,
         pool: &'a [Line],
         to: &Number,

@@ -23,7 +23,7 @@ pub use caps::{Caps, PastCall};
 pub use contents::{CampaignContents, ContentTemplate, FillError, Variables};
 pub use decide::{Decision, Facts, Rule, decide};
 pub use finished::{FinishedCallback, FinishedFacts};
-pub use lines::{Line, LineCall, Lines, RestRule};
+pub use lines::{Choice, Line, LineCall, Lines, RestRule};
 pub use result::{CallFacts, CallResult, NumberResult};
 pub use retry::{Retry, RetryOn, RetryRule, Tries};
 pub use roster::{

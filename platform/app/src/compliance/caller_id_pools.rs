@@ -1,0 +1,103 @@
+//! Chooses a caller ID from a pool for calls outside campaigns, by the rules that campaigns use.
+
+use std::collections::{HashMap, HashSet};
+
+use parking_lot::Mutex;
+use yunling_assets::area;
+use yunling_domain::campaign::{Choice, Line, Lines, PastCall};
+use yunling_domain::{AccountId, Micros, Number};
+use yunling_store::{StoreError, caller_ids};
+
+use crate::App;
+use crate::config::directory::{Account, Application};
+
+/// How long a sticky pool remembers a callee's caller ID.
+const STICKY_DAYS: i64 = 180;
+
+/// The turn on which this node last chose each caller ID, by account and pool. It is kept in memory
+/// so that concurrent calls rotate without a write.
+#[derive(Default)]
+pub(crate) struct Rotation(Mutex<HashMap<AccountId, HashMap<String, Turns>>>);
+
+type Turns = HashMap<String, u64>;
+
+/// The caller ID for a call to `to`. `None` if the pool does not exist or has no number that the
+/// application may use. If every number is resting, rest is ignored: the call is never deferred.
+///
+/// # Errors
+/// Those of a read.
+pub async fn choose(
+    app: &App,
+    account: &Account,
+    application: &Application,
+    pool: &str,
+    to: &Number,
+) -> Result<Option<Number>, StoreError> {
+    let Some(rules) = account.caller_id_pools.get(pool) else { return Ok(None) };
+    let (reader, now) = (app.store().reader(), app.clock().now());
+    let mut lines = allowed(application, rules);
+    let mut last = None;
+    if rules.sticky {
+        let since = now.plus_days(-STICKY_DAYS);
+        last = caller_ids::last_shown(reader, &account.id, &rules.numbers, &to.stored(), since)
+            .await?;
+    }
+    let area = rules.local_presence.then(|| area::code_of(to)).flatten();
+    let call = Call { account, pool, rules, to, area, last, now };
+    // Only the chosen number's history is read, so the usual cost is one query for any pool size.
+    let chosen = loop {
+        let Some(index) = app.rotation().next(&call, &mut lines) else {
+            lines = allowed(application, rules);
+            break app.rotation().next(&call, &mut lines);
+        };
+        let Some(rest) = rules.rest else { break Some(index) };
+        let line = &mut lines[index];
+        let calls =
+            caller_ids::latest_calls(reader, &account.id, &line.number, rest.over_calls).await?;
+        line.rests_until = rest.rests_until(&calls).filter(|until| *until > now);
+        if line.rests_until.is_none() {
+            break Some(index);
+        }
+    };
+    Ok(chosen.and_then(|index| Number::parse_dialable(&lines[index].number).ok()))
+}
+
+fn allowed(application: &Application, rules: &Lines) -> Vec<Line> {
+    let ids = application.caller_ids.iter().filter(|id| id.allowed_for_application);
+    let ids: HashSet<String> = ids.map(|id| id.number.stored()).collect();
+    let numbers = rules.numbers.iter().filter(|number| ids.contains(*number));
+    numbers.map(|number| Line { number: number.clone(), calls: 0, rests_until: None }).collect()
+}
+
+struct Call<'a> {
+    account: &'a Account,
+    pool: &'a str,
+    rules: &'a Lines,
+    to: &'a Number,
+    area: Option<&'a str>,
+    last: Option<PastCall>,
+    now: Micros,
+}
+
+impl Rotation {
+    /// The index of the line to use, which moves to the back of the rotation.
+    fn next(&self, call: &Call<'_>, lines: &mut [Line]) -> Option<usize> {
+        let mut accounts = self.0.lock();
+        let pools = accounts.entry(call.account.id.clone()).or_default();
+        pools.retain(|name, _| call.account.caller_id_pools.contains_key(name));
+        let turns = pools.entry(call.pool.to_owned()).or_default();
+        if turns.len() > call.rules.numbers.len() {
+            turns.retain(|number, _| call.rules.numbers.contains(number));
+        }
+        // Turns, not totals: a new or rested number must not take every call until it catches up.
+        for line in &mut *lines {
+            line.calls = turns.get(&line.number).copied().unwrap_or_default();
+        }
+        let choice =
+            call.rules.choose(lines, call.to, call.area, call.last.as_slice(), None, call.now);
+        let Choice::Show(Some(number)) = choice else { return None };
+        let turn = turns.values().max().map_or(1, |last| last + 1);
+        turns.insert(number.to_owned(), turn);
+        lines.iter().position(|line| line.number == number)
+    }
+}
