@@ -69,7 +69,7 @@ pub struct Reply {
 }
 
 impl Reply {
-    /// Reads a reply body. `null` and `""` mean absent, because many serialisers write them.
+    /// Reads a reply body. `null`, `""` and `[]` mean absent, as serialisers write them.
     ///
     /// # Errors
     /// Names the field and the cause.
@@ -82,6 +82,8 @@ impl Reply {
             serde_json::from_slice(body).map_err(|_| "expected a JSON object in UTF-8")?;
         let object = |name: &str| match fields.get(name) {
             None | Some(Value::Null) => Ok(Map::new()),
+            Some(Value::String(text)) if text.is_empty() => Ok(Map::new()),
+            Some(Value::Array(items)) if items.is_empty() => Ok(Map::new()),
             Some(Value::Object(inner)) => Ok(inner.clone()),
             Some(_) => Err(format!("{name}: expected an object")),
         };
@@ -91,6 +93,9 @@ impl Reply {
                 return Err(format!(
                     "keep: expected at most {MAX_VARIABLES} names of up to {MAX_NAME_BYTES} bytes"
                 ));
+            }
+            if name.contains('\0') {
+                return Err("keep: a name must not contain NUL".to_owned());
             }
             let value = Params(&kept)
                 .text(name, MAX_VALUE_BYTES)
@@ -197,7 +202,10 @@ impl Ivr {
     }
 
     fn step_on(&mut self, input: Input, context: &mut Context) -> Option<Action> {
-        if self.spare_end_key.take().is_some_and(|key| input == Input::Key(key)) {
+        // A back end replies sooner than the caller presses the end key.
+        if !matches!(input, Input::Reply(_))
+            && self.spare_end_key.take().is_some_and(|key| input == Input::Key(key))
+        {
             return None;
         }
         let flow = Arc::clone(&self.flow);

@@ -26,6 +26,8 @@ pub(super) struct AgentState {
     pub(super) no_page_since: Option<Micros>,
     pub(super) idle_since: Micros,
     pub(super) calls_today: u32,
+    /// A queue may choose the agent before this, but rings only from then.
+    pub(super) ring_from: Micros,
     is_talking: bool,
     wrap_up: Option<WrapUp>,
     missed: u32,
@@ -52,6 +54,7 @@ impl AgentState {
             no_page_since: Some(now),
             idle_since: now,
             calls_today: 0,
+            ring_from: now,
             is_talking: false,
             wrap_up: None,
             missed: 0,
@@ -117,12 +120,12 @@ impl AgentState {
     }
 
     pub(super) fn occupy(&mut self, id: &ConversationId, now: Micros, effects: &mut Vec<Effect>) {
-        self.finish_wrap_up(now, effects);
         self.calls.push(id.clone());
         self.store(now, effects);
     }
 
-    pub(super) fn bridged(&mut self) {
+    pub(super) fn bridged(&mut self, now: Micros, effects: &mut Vec<Effect>) {
+        self.finish_wrap_up(now, effects);
         (self.is_talking, self.missed) = (true, 0);
         self.calls_today += 1;
     }
@@ -138,8 +141,9 @@ impl AgentState {
         let Some(index) = self.calls.iter().position(|call| call == id) else { return };
         self.calls.remove(index);
         self.is_talking &= !self.calls.is_empty();
+        self.ring_from = now.plus_ms(GUARD_MS);
         let skip_ms = match how {
-            Release::Withdrawn => GUARD_MS,
+            Release::Withdrawn => 0,
             Release::Unavailable => RETRY_MS,
             Release::Missed { queue } => self.miss(
                 routing.queues.get(queue).map_or(1, |queue| queue.pause_after_missed),
@@ -155,6 +159,7 @@ impl AgentState {
                 self.idle_since = now;
                 if let Some(seconds @ 1..) = seconds.filter(|_| self.is_on_duty()) {
                     let visit = visit.as_ref().map(|(_, visit)| (id.clone(), *visit));
+                    self.end_wrap_up(now, effects);
                     self.wrap_up = Some(WrapUp {
                         since: now,
                         until: now.plus_ms(i64::from(seconds) * 1_000),
@@ -162,7 +167,7 @@ impl AgentState {
                     });
                     self.emit("completed", Some(seconds), effects);
                 }
-                GUARD_MS
+                0
             }
         };
         self.skip_until = self.skip_until.max(Some(now.plus_ms(skip_ms)));
@@ -176,7 +181,7 @@ impl AgentState {
         }
         self.missed = 0;
         self.pause("missed", effects);
-        if self.sign_in.is_some() { GUARD_MS } else { OFF_DUTY_SKIP_MS }
+        if self.sign_in.is_some() { 0 } else { OFF_DUTY_SKIP_MS }
     }
 
     fn pause(&mut self, cause: &str, effects: &mut Vec<Effect>) {
@@ -246,7 +251,7 @@ impl AgentState {
         true
     }
 
-    fn finish_wrap_up(&mut self, now: Micros, effects: &mut Vec<Effect>) {
+    pub(super) fn finish_wrap_up(&mut self, now: Micros, effects: &mut Vec<Effect>) {
         if self.end_wrap_up(now, effects) {
             let is_paused = self.sign_in.as_ref().is_some_and(|sign_in| sign_in.pause.is_some());
             self.emit(if is_paused { "pause" } else { "autoReady" }, None, effects);

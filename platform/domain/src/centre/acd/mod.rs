@@ -32,6 +32,8 @@ pub struct Acd {
     agents: Vec<AgentState>,
     queues: Vec<QueueState>,
     today: Micros,
+    /// Offers, each held until its agents' phones have cleared their last call.
+    offers: Vec<(Micros, ConversationId, Notice)>,
     effects: Vec<Effect>,
 }
 
@@ -131,7 +133,9 @@ impl Acd {
         now: Micros,
     ) -> Result<Assignment, Refused> {
         let reserved = self.with_agent(number, |agent, effects| {
-            agent.is_on_duty().then(|| agent.reserve(id, now, effects))
+            agent.is_on_duty().then(|| {
+                agent.reserve(id, now, effects).inspect(|_| agent.finish_wrap_up(now, effects))
+            })
         });
         reserved.flatten().unwrap_or(Err(Refused::SignedOff))
     }
@@ -158,14 +162,14 @@ impl Acd {
                 let (queue, index) = self.find(id)?;
                 let entry = queue.entries.remove(index)?;
                 if is_answered {
-                    queue.note_wait(now.ms_since(entry.ticket.entered_at));
+                    queue.note_wait(now.ms_since(entry.since));
                 }
             }
             Request::Position => {
                 let (queue, index) = self.find(id)?;
                 return Some(Notice::Position {
                     position: index + 1,
-                    wait_min: queue.wait_min(now.ms_since(queue.entries[index].ticket.entered_at)),
+                    wait_min: queue.wait_min(now.ms_since(queue.entries[index].since)),
                 });
             }
             Request::Reserve(number) => {
@@ -174,12 +178,13 @@ impl Acd {
                         .flatten(),
                 ));
             }
-            Request::Occupy(number) => {
-                self.with_agent(&number, |agent, effects| agent.occupy(id, now, effects))?
-            }
-            Request::Bridged(number) => self.with_agent(&number, |agent, _| {
+            Request::Occupy(number) => self.with_agent(&number, |agent, effects| {
+                agent.finish_wrap_up(now, effects);
+                agent.occupy(id, now, effects);
+            })?,
+            Request::Bridged(number) => self.with_agent(&number, |agent, effects| {
                 if agent.calls.contains(id) {
-                    agent.bridged();
+                    agent.bridged(now, effects);
                 }
             })?,
             Request::Release(number, how) => {
@@ -188,12 +193,13 @@ impl Acd {
                 });
                 let (queue, index) = self.find(id)?;
                 let entry = &mut queue.entries[index];
-                entry.offered.retain(|offered| *offered != number);
+                entry.offered.remove(entry.offered.iter().position(|offered| *offered == number)?);
                 entry.tried.retain(|tried| *tried != number);
                 entry.tried.push(number);
             }
             Request::Ended => {
                 self.request(id, Request::Leave { is_answered: false }, now);
+                self.offers.retain(|(_, offered, _)| offered != id);
                 for agent in &mut self.agents {
                     agent.held_for.take_if(|held| held == id);
                     while agent.calls.contains(id) {
@@ -233,12 +239,18 @@ impl Acd {
             return self.effects.push(divert(id, &ticket, Exit::Closed));
         };
         let queue = &mut self.queues[index];
-        if held.is_none()
-            && queue.config.max_waiting.is_some_and(|max| queue.callers().count() >= max)
-        {
-            return self.effects.push(divert(id, &ticket, Exit::Full));
-        }
         let entry = queue.insert(id, ticket, None);
+        queue.entries[entry].since = now;
+        // A caller whom a free agent can take does not have to wait.
+        if held.is_none()
+            && queue.config.max_waiting.is_some_and(|max| queue.callers().count() > max)
+            && queue
+                .next_match(&self.agents, &self.routing, now)
+                .is_none_or(|found| found.entry != entry)
+        {
+            let refused = queue.entries.remove(entry);
+            return self.effects.extend(refused.map(|entry| divert(id, &entry.ticket, Exit::Full)));
+        }
         if let Some(member) = queue
             .members
             .iter()
@@ -274,15 +286,18 @@ impl Acd {
                     ticket.entered_at,
                 )
             });
-            let Some((queue, found)) = first else { return std::mem::take(&mut self.effects) };
+            let Some((queue, found)) = first else { break };
             self.offer(queue, found, now);
         }
+        let due = self.offers.extract_if(.., |(at, ..)| *at <= now);
+        self.effects.extend(due.map(|(_, id, offer)| Effect::Notify(id, offer)));
+        std::mem::take(&mut self.effects)
     }
 
     fn offer(&mut self, queue: usize, Match { entry, agents, decision }: Match, now: Micros) {
         let queue = &mut self.queues[queue];
         if decision.reason == Reason::Strategy {
-            queue.cursor = agents[0] + 1;
+            queue.cursors.insert(decision.tier, agents[0] + 1);
         }
         let entry = &mut queue.entries[entry];
         entry.offered.clone_from(&decision.agents);
@@ -291,14 +306,12 @@ impl Acd {
             self.agents[agents[0]].held_for = Some(id.clone());
             return self.effects.push(Effect::Dial(id));
         }
+        let at = agents.iter().map(|index| self.agents[*index].ring_from).max().unwrap_or(now);
         let agents = agents
             .into_iter()
             .filter_map(|index| self.agents[index].reserve(&id, now, &mut self.effects).ok())
             .collect();
-        self.effects.push(Effect::Notify(
-            id,
-            Notice::Offer { visit: entry.ticket.visit, agents, decision },
-        ));
+        self.offers.push((at, id, Notice::Offer { visit: entry.ticket.visit, agents, decision }));
     }
 
     /// One agent's state.
@@ -324,7 +337,7 @@ impl Acd {
                 waiting,
                 longest_wait_ms: queue
                     .callers()
-                    .map(|entry| now.ms_since(entry.ticket.entered_at))
+                    .map(|entry| now.ms_since(entry.since))
                     .max()
                     .unwrap_or(0),
                 to_dial: queue.entries.len() - waiting,

@@ -1,7 +1,7 @@
 //! One queue: the order of its callers, and the choice of agents for the first that can be served.
 
 use std::cmp::Reverse;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 use super::agent::AgentState;
@@ -21,8 +21,8 @@ pub(super) struct QueueState {
     pub(super) members: Vec<(usize, u32)>,
     /// By priority, then by time of entry.
     pub(super) entries: VecDeque<Entry>,
-    /// Where round robin continues.
-    pub(super) cursor: usize,
+    /// Where round robin continues in each tier.
+    pub(super) cursors: BTreeMap<u32, usize>,
     recent_waits_ms: VecDeque<i64>,
 }
 
@@ -30,6 +30,8 @@ pub(super) struct QueueState {
 pub(super) struct Entry {
     pub(super) id: ConversationId,
     pub(super) ticket: Ticket,
+    /// When this wait began. The ticket may hold an earlier place.
+    pub(super) since: Micros,
     pub(super) outbound: Option<Outbound>,
     /// The agents reserved for it now.
     pub(super) offered: Vec<Name>,
@@ -50,7 +52,7 @@ impl QueueState {
             config,
             members: Vec::new(),
             entries: VecDeque::new(),
-            cursor: 0,
+            cursors: BTreeMap::new(),
             recent_waits_ms: VecDeque::new(),
         }
     }
@@ -64,8 +66,9 @@ impl QueueState {
         let order = |ticket: &Ticket| (Reverse(ticket.priority), ticket.entered_at);
         let index = self.entries.partition_point(|entry| order(&entry.ticket) <= order(&ticket));
         let tried = ticket.transferred_by.iter().cloned().collect();
+        let (id, since) = (id.clone(), ticket.entered_at);
         self.entries
-            .insert(index, Entry { id: id.clone(), ticket, outbound, offered: Vec::new(), tried });
+            .insert(index, Entry { id, since, ticket, outbound, offered: Vec::new(), tried });
         index
     }
 
@@ -197,7 +200,9 @@ impl QueueState {
             let agent = &agents[index];
             let by_strategy = match self.config.strategy {
                 Strategy::LongestIdle | Strategy::RingAll => 0,
-                Strategy::RoundRobin => index.wrapping_sub(self.cursor),
+                Strategy::RoundRobin => {
+                    index.wrapping_sub(self.cursors.get(&tier).copied().unwrap_or(0))
+                }
                 Strategy::FewestCalls => agent.calls_today as usize,
                 Strategy::BestSkilled => {
                     usize::MAX
@@ -220,6 +225,8 @@ impl QueueState {
         }
         let mut tier: Vec<_> =
             qualified.iter().copied().filter(|(_, tier)| *tier == best.1).collect();
+        let sender = entry.ticket.transferred_by.as_ref();
+        tier.retain(|one| *one == best || sender != Some(&agents[one.0].config.number));
         tier.sort_by_cached_key(rank);
         tier.truncate(MAX_RING_ALL);
         tier

@@ -11,12 +11,19 @@ impl Centre {
         self.members.iter().find(|member| member.part == Part::SecondLine).map(|line| line.party)
     }
 
+    /// Whether the owner is calling someone whom the customer must not hear.
+    fn is_private(&self) -> bool {
+        self.second()
+            .is_some_and(|second| second.part != Part::Consulted { is_in_conference: true })
+    }
+
     /// Whether a connected customer hears music instead of the agents.
     pub(super) fn is_parked(&self) -> bool {
-        let is_private = self
-            .second()
-            .is_some_and(|second| second.part != Part::Consulted { is_in_conference: true });
-        self.is_held || (is_private && self.second_line().is_none())
+        self.is_held || (self.is_private() && self.second_line().is_none())
+    }
+
+    pub(super) fn should_play(&self, party: Party, what: Segment, core: &Core) -> bool {
+        !core.is_playing(party, what) && !self.unplayable.contains(&(party, what))
     }
 
     pub(super) fn route_audio(&self, core: &mut Core) {
@@ -35,10 +42,13 @@ impl Centre {
             }
             for member in self.members.iter().filter(|member| core.is_up(member.party)) {
                 match member.part {
-                    Part::SecondLine | Part::Consulted { .. } if line.is_some() => {
+                    Part::SecondLine | Part::Consulted { .. }
+                        if line.is_some() && self.is_private() =>
+                    {
                         side.push(member.party)
                     }
                     Part::Owner
+                    | Part::SecondLine
                     | Part::Consulted { .. }
                     | Part::Supervisor { mode: Supervision::Barge, .. } => main.push(member.party),
                     _ => {}
@@ -60,16 +70,20 @@ impl Centre {
                     core.stop_play(listener);
                     one_way.push((listener, party));
                 }
-                Some(_) if core.is_playing(listener, Segment::RingbackTone) => {}
+                Some(_) if !self.should_play(listener, Segment::RingbackTone, core) => {}
                 Some(_) => core.play(listener, Segment::RingbackTone),
                 None => core.stop_play(listener),
             }
         }
+        // Both lines of a phone are one person.
+        let person = |party| owner.filter(|_| Some(party) == line).unwrap_or(party);
         core.route_audio(|listener, speaker| {
-            let is_muted =
-                || self.members.iter().any(|member| member.party == speaker && member.is_muted);
+            let is_muted = || {
+                self.members.iter().any(|member| member.party == person(speaker) && member.is_muted)
+            };
             let shares = |group: &[Party]| group.contains(&listener) && group.contains(&speaker);
             (shares(&main) || shares(&side) || one_way.contains(&(listener, speaker)))
+                && person(listener) != person(speaker)
                 && !is_muted()
         });
     }

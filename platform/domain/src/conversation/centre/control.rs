@@ -190,9 +190,13 @@ impl Centre {
     }
 
     pub(super) fn on_refer(&mut self, party: Party, control: Option<CallControl>, core: &mut Core) {
-        let is_owners = self
-            .member(party)
-            .is_some_and(|member| matches!(member.part, Part::Owner | Part::SecondLine));
+        // A party on a trunk must not place calls at the account's cost.
+        let is_phone =
+            self.legs.get(usize::from(party.0)).is_some_and(|leg| leg.endpoint != PhoneType::Pstn);
+        let is_owners = is_phone
+            && self
+                .member(party)
+                .is_some_and(|member| matches!(member.part, Part::Owner | Part::SecondLine));
         let Some(owner) = self.owner().filter(|_| is_owners && self.refer.is_none()).cloned()
         else {
             return core.put(Effect::ReferResult(party, 403));

@@ -162,7 +162,13 @@ impl Centre {
     pub(super) fn on_member(&mut self, party: Party, event: LegEvent, core: &mut Core) {
         let Some(member) = self.member(party).cloned() else { return };
         match (event, &member.part) {
-            (LegEvent::Rings { .. }, _) => self.report_ringing(party, core),
+            (LegEvent::Rings { .. }, _) => {
+                self.report_ringing(party, core);
+                // An agent who calls a colleague is told that it rings.
+                if member.part == Part::Offered && core.bridged_at.is_none() {
+                    self.report_ringing(self.customer(), core);
+                }
+            }
             (LegEvent::Left | LegEvent::Failed, _) => self.leave(party, HangUpWhy::Normal, core),
             (LegEvent::Answered, Part::Owner) => self.call_out(&member, core),
             (LegEvent::Answered, Part::Offered) if member.awaits_bridge => {
@@ -170,7 +176,7 @@ impl Centre {
                 core.play(party, Segment::Beep);
             }
             (LegEvent::Answered, Part::Offered) => self.accept_offer(party, core),
-            (LegEvent::Played(..), Part::Offered) if !member.awaits_bridge => {
+            (LegEvent::Played(..), Part::Offered) if !member.awaits_bridge && !member.is_ready => {
                 self.connect(party, core)
             }
             (LegEvent::Answered, Part::Transfer) => self.complete_transfer(party, core),

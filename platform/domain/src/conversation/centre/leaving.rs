@@ -15,10 +15,16 @@ impl Centre {
     /// A member has left or is to leave. Decides how the call continues.
     pub(super) fn leave(&mut self, party: Party, why: HangUpWhy, core: &mut Core) {
         let Some(member) = self.remove(party, why, core) else { return };
-        let agent = member.agent();
-        self.remove_all(|other| matches!(&other.part, Part::Supervisor { mode, agent: of } if Some(of) == agent.as_ref() && *mode != Supervision::Barge), HangUpWhy::OtherPartyLeft, core);
         match member.part {
-            Part::Offered if matches!(self.stage, Stage::Forwarding { .. }) => self.fall_back(core),
+            Part::Offered if matches!(self.stage, Stage::Forwarding { .. }) => {
+                // Ringing until the timeout is a wait, so this is not a tight loop.
+                if core.leg(party).and_then(|leg| leg.hangup_reason())
+                    == Some(HangUpWhy::RingTimeout.name())
+                {
+                    self.hops = 0;
+                }
+                self.fall_back(core);
+            }
             Part::Offered | Part::Supervisor { .. } => {}
             Part::Caller => self.end_after(party, core),
             Part::Owner => self.hand_over(&member, core),
@@ -28,6 +34,8 @@ impl Centre {
                 core,
             ),
             Part::Transfer | Part::Consulted { .. } => {
+                let keeps_hold = self.refer.is_some()
+                    || member.part == Part::Consulted { is_in_conference: true };
                 self.finish_refer(480, core);
                 if self.owner().is_none() {
                     return self.return_to_queue(core);
@@ -39,7 +47,7 @@ impl Centre {
                         HangUpWhy::OtherPartyLeft,
                         core,
                     );
-                } else {
+                } else if !keeps_hold {
                     self.hold(false, core);
                 }
             }
@@ -79,7 +87,7 @@ impl Centre {
         let of_agent = agent
             .and_then(|agent| agent.queues.keys().next())
             .map(|queue| self.ticket(Arc::clone(queue)));
-        match self.visit.as_ref().map(|visit| visit.ticket.clone()).or(of_agent) {
+        match self.serving().map(|visit| visit.ticket.clone()).or(of_agent) {
             Some(ticket) => self.enqueue(ticket, core),
             None => self.say_goodbye(Segment::AgentsBusy, core),
         }
@@ -150,6 +158,11 @@ impl Centre {
             _ => Release::Withdrawn,
         };
         if let Some(agent) = member.agent() {
+            let is_listener = |other: &Member| match &other.part {
+                Part::Supervisor { mode, agent: of } => *of == agent && *mode != Supervision::Barge,
+                _ => false,
+            };
+            self.remove_all(is_listener, HangUpWhy::OtherPartyLeft, core);
             core.put(Effect::Acd(Request::Release(agent, release)));
         }
         Some(member)

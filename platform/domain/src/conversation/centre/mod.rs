@@ -18,7 +18,7 @@ use crate::conversation::core::{Core, Event};
 use crate::conversation::leg::LegEvent;
 use crate::conversation::{
     AddRefusal, ByeType, ConversationPhase, DialOptions, EndedBy, Ending, HangUpWhy, Output, Party,
-    PlayEnd, Summary, Timer,
+    PlayEnd, Segment, Summary, Timer,
 };
 use crate::event::EventBody;
 
@@ -53,6 +53,8 @@ pub(super) struct Centre {
     is_held: bool,
     /// The leg being dialled, once its early media flows.
     early_audio: Option<Party>,
+    /// Music and tones that could not be played, and are not tried again.
+    unplayable: Vec<(Party, Segment)>,
     /// What the agent that the ACD is reserving is wanted for.
     reserving: Option<Part>,
     owes_reply: bool,
@@ -100,6 +102,7 @@ impl Centre {
             hops: 0,
             is_held: false,
             early_audio: None,
+            unplayable: Vec::new(),
             reserving: None,
             owes_reply: false,
             refer: None,
@@ -131,6 +134,12 @@ impl Centre {
             Event::Start => self.start(core),
             // The end of the leg follows.
             Event::Leg(_, LegEvent::Played(_, PlayEnd::Cut)) => {}
+            Event::Leg(party, LegEvent::Played(what, _)) if what.repeats() => {
+                self.unplayable.push((party, what));
+                if matches!(self.stage, Stage::Waiting(_)) {
+                    self.play_music(Segment::RingbackTone, core);
+                }
+            }
             Event::Leg(party, LegEvent::EarlyAudio) => self.early_audio = Some(party),
             Event::Leg(party, LegEvent::MediaLost { .. })
                 if self.customer == Some(party) && !matches!(self.stage, Stage::Connected) =>
@@ -187,7 +196,7 @@ impl Centre {
             Message::CallBackStored(is_stored) => self.on_call_back_stored(is_stored, core),
             Message::Command(agent, command) => self.on_command(&agent, command, core),
             Message::PhoneHold(party, is_held) => {
-                if self.owner().is_some_and(|owner| owner.party == party) {
+                if self.owner().is_some_and(|owner| owner.party == party && owner.is_bridged) {
                     self.hold(is_held, core);
                 }
             }
@@ -275,7 +284,13 @@ impl Centre {
             (_, LegEvent::Left | LegEvent::Failed) => self.end_after(party, core),
             (Stage::Dialling, LegEvent::Rings { .. }) => self.report_ringing(party, core),
             (Stage::Dialling, LegEvent::Answered) => match self.origin.clone() {
-                Origin::Outbound { greeting, ticket, .. } => self.welcome(ticket, greeting, core),
+                Origin::Outbound { greeting, mut ticket, .. } => {
+                    // The customer is on the line now, like any caller.
+                    if ticket.priority == Ticket::BACKGROUND {
+                        ticket.priority = Ticket::DEFAULT_PRIORITY;
+                    }
+                    self.welcome(ticket, greeting, core);
+                }
                 Origin::Agent { .. } | Origin::Inbound(_) => self.connect(Party::FIRST, core),
             },
             (Stage::Answering(to), LegEvent::Answered) => self.go(to.clone(), None, core),

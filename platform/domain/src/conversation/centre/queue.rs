@@ -71,6 +71,8 @@ impl Centre {
     }
 
     fn open_visit(&mut self, queue: Arc<Queue>, ticket: Ticket, core: &mut Core) -> Ticket {
+        self.unplayable.clear();
+        self.change_leg(self.customer(), core, |leg| leg.queue = Some(Arc::clone(&queue.name)));
         let number = self.visit.as_ref().map_or(0, |visit| visit.record.number.wrapping_add(1));
         let ticket =
             Ticket { visit: number, transferred_by: self.transferred_by.clone(), ..ticket };
@@ -140,8 +142,10 @@ impl Centre {
     pub(super) fn play_music(&self, default: Segment, core: &mut Core) {
         let music =
             self.serving().and_then(|visit| Some((&visit.queue, visit.queue.music.clone()?)));
+        let music =
+            music.filter(|_| !self.unplayable.contains(&(self.customer(), Segment::QueueMusic)));
         let what = if music.is_some() { Segment::QueueMusic } else { default };
-        if core.is_playing(self.customer(), what) {
+        if !self.should_play(self.customer(), what, core) {
             return;
         }
         if let Some((queue, name)) = music {
@@ -222,11 +226,9 @@ impl Centre {
 
     pub(super) fn on_max_wait(&mut self, core: &mut Core) {
         // An agent who has picked up is about to be connected.
-        if self
-            .members
-            .iter()
-            .any(|member| member.part == Part::Offered && core.is_up(member.party))
-        {
+        if self.members.iter().any(|member| {
+            member.part == Part::Offered && !member.awaits_bridge && core.is_up(member.party)
+        }) {
             return core.effects.arm(Timer::MaxWait, CONNECTING_MS);
         }
         self.hops = 0;
