@@ -7,6 +7,7 @@
 //! - `sdp/` is offer and answer.
 //! - `media/` is the media plane on threads of its own.
 //! - `trunks/` keeps trunks registered and asks them for signs of life.
+//! - `phones/` authenticates agents' phones and keeps their registrations.
 //! - `random` is chance, for all of them.
 //! - `recording/` writes files on a thread of its own.
 //! - `supervision` keeps up the tasks that all legs need.
@@ -16,6 +17,7 @@ mod engine;
 #[cfg(test)]
 mod fuzzing;
 mod media;
+mod phones;
 mod random;
 mod recording;
 mod sdp;

@@ -1,6 +1,6 @@
 //! Agents' phones: SIP phones, and WebPhones on a WebSocket.
 
-use std::net::SocketAddr;
+use core::net::SocketAddr;
 use std::sync::Arc;
 
 use crate::{LegId, Owner};

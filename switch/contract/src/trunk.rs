@@ -16,7 +16,7 @@ pub struct TrunkPlan {
     /// How often it is asked whether it lives (OPTIONS, RFC 3261 §11); absent: never.
     pub probe_every: Option<Duration>,
     /// Further sources of inbound calls, as network address and prefix length.
-    pub accept_from: Vec<(std::net::IpAddr, u8)>,
+    pub accept_from: Vec<(core::net::IpAddr, u8)>,
 }
 
 /// How we register with a trunk (RFC 3261 §10.2). The credentials are the peer's.

@@ -1,4 +1,4 @@
-//! New INVITEs, from their arrival until the platform accepts or refuses them.
+//! Admits requests outside a dialog, and holds INVITEs until the platform accepts or refuses them.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use yunling_switch_contract::{
-    Accept, IncomingId, MediaFigures, Source, Termination, TerminationKind,
+    Accept, IncomingId, MediaFigures, SessionTimer, Source, Termination, TerminationKind,
 };
 
 use super::courier::Courier;
@@ -16,6 +16,7 @@ use super::leg::{self, Setup, at};
 use super::registry::LegEnds;
 use super::report::Report;
 use super::{Core, Following, Inbox, Registry};
+use crate::phones::Identity;
 use crate::sip::call::{Hop, InviteServer, Output, Status, screen};
 use crate::sip::compose::Composer;
 use crate::sip::stack::{Message, Method, Target};
@@ -94,11 +95,31 @@ impl Inbound {
 ///
 /// This runs in the socket's reader, so a CANCEL that follows an INVITE always finds its inbox.
 pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Option<Message> {
-    if request.cseq_method() != Method::Invite || request.tag_of_to().is_some() {
-        return Some(request);
+    let source = request.source(back);
+    let identity = request.uri_of("From").and_then(Identity::parse);
+    match (request.cseq_method(), &identity) {
+        (Method::Register, Some(identity)) => {
+            let (Ok(status) | Err(status)) = core.registrar.register(&request, identity, source);
+            respond(core, &request, source, &status);
+            return None;
+        }
+        // The platform places all calls of WebPhones.
+        (Method::Invite, _) if request.tag_of_to().is_none() && !source.is_websocket() => {}
+        _ => return Some(request),
     }
     let (trunks, timers): (Vec<_>, Vec<_>) =
-        core.sources.matching(request.source(back).address).into_iter().unzip();
+        core.sources.matching(source.address).into_iter().unzip();
+    let is_phone = |identity: &Identity| {
+        trunks.is_empty() || !identity.is_ambiguous || core.sink.is_account(&identity.phone.account)
+    };
+    if let Some(identity) = identity.filter(is_phone) {
+        let authenticated = core.registrar.authenticate(&request, &identity, source);
+        match authenticated.and_then(|()| screen(&request, SessionTimer::default())) {
+            Ok(()) => offer(core, request, source, Source::Phone(identity.phone)),
+            Err(status) => respond(core, &request, source, &status),
+        }
+        return None;
+    }
     // The platform chooses the trunk, so it is enough that one of them could take the call.
     match timers.into_iter().map(|timer| screen(&request, timer)).reduce(Result::or) {
         Some(Ok(())) => offer(core, request, back, Source::Trunks(trunks)),

@@ -41,14 +41,17 @@ fn take(core: &Arc<Core>, command: Command) {
             None => core.inbound.refuse(accept.incoming, 500),
         },
         Command::DialPhone(dial) => {
-            if let Some((_, mut report)) = enter(core, &dial.leg, dial.owner) {
-                report
-                    .ended(Termination::new(TerminationKind::Unreachable), MediaFigures::default());
+            if let Some((ends, report)) = enter(core, &dial.leg, dial.owner) {
+                leg::spawn(Arc::clone(core), Setup::DialPhone(dial), ends, report);
             }
         }
-        Command::Reconnect { leg, .. }
-        | Command::SendDtmf { leg, .. }
-        | Command::TransferResult { leg, .. } => tracing::warn!(%leg, "unsupported command"),
+        Command::Reconnect { leg, page, auto_answer } => {
+            hand_over(core, &leg, LegCommand::Reconnect { page, auto_answer })
+        }
+        Command::SendDtmf { leg, digits } => hand_over(core, &leg, LegCommand::SendDtmf(digits)),
+        Command::TransferResult { leg, code } => {
+            hand_over(core, &leg, LegCommand::TransferResult(code))
+        }
         Command::Ring { leg } => hand_over(core, &leg, LegCommand::Ring),
         Command::Answer { leg } => hand_over(core, &leg, LegCommand::Answer),
         Command::Play(play) => {

@@ -17,18 +17,20 @@ mod trace;
 #[cfg(test)]
 pub(crate) use strays::{Standing, refusal};
 
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use tokio::sync::mpsc;
 use yunling_switch_contract::{
-    Command, Engine, EventSink, IncomingId, Overloaded, Peer, Transport, TrunkPlan,
+    Binding, Command, Engine, EventSink, IncomingId, Overloaded, Peer, PhoneId, Transport,
+    TrunkPlan, WebSocket, WebSocketInput,
 };
 
 use crate::config::{StartError, SwitchConfig};
-use crate::media::{MediaPlane, MediaStartError};
+use crate::media::{Certificate, MediaPlane, MediaStartError};
+use crate::phones::Registrar;
 use crate::sip::ids::IdSource;
 use crate::sip::stack::{Stack, StackConfig};
 use crate::sip::timers::Timers;
@@ -64,6 +66,10 @@ struct Core {
     sink: Arc<dyn EventSink>,
     registry: Arc<Registry>,
     trunks: Trunks,
+    registrar: Arc<Registrar>,
+    phone_dialogs: leg::PhoneDialogs,
+    certificate: Certificate,
+    webrtc_address: Option<IpAddr>,
     sources: Arc<Sources>,
     inbound: inbound::Inbound,
     tracer: Arc<Tracer>,
@@ -89,6 +95,8 @@ impl Switch {
         if config.sip_listen.is_empty() {
             return Err(StartError::NoListener);
         }
+        let certificate = Certificate::generate()
+            .ok_or_else(|| StartError::Media("cannot generate a DTLS certificate".to_owned()))?;
         let media = MediaPlane::start(&config.rtp, Arc::clone(&sink))
             .map_err(|error: MediaStartError| StartError::Media(error.to_string()))?;
         // Strays are answered by the stack that brought them, which is only known once it is bound.
@@ -120,6 +128,16 @@ impl Switch {
             service_routes: ServiceRoutes::default(),
         });
         let core = Arc::new(Core {
+            registrar: Registrar::start(
+                Arc::clone(&stack),
+                Arc::clone(&sink),
+                config.phones.digest_sha256,
+                config.timers.second,
+                &vitals,
+            ),
+            phone_dialogs: leg::PhoneDialogs::default(),
+            certificate,
+            webrtc_address: config.phones.webrtc_address,
             sources: Sources::start(Arc::clone(&stack), config.timers, &vitals),
             inbound: inbound::Inbound::new(Courier::new(Arc::clone(&stack), ERRANDS)),
             courier: Courier::new(Arc::clone(&stack), ERRANDS),
@@ -191,7 +209,9 @@ impl Switch {
 
 impl Engine for Switch {
     fn send(&self, command: Command) -> Result<(), Overloaded> {
-        if matches!(command, Command::Dial(_)) && self.core.draining.load(Ordering::Acquire) {
+        if matches!(command, Command::Dial(_) | Command::DialPhone(_))
+            && self.core.draining.load(Ordering::Acquire)
+        {
             return Err(Overloaded);
         }
         self.commands.try_send(command).map_err(|_| Overloaded)
@@ -204,5 +224,13 @@ impl Engine for Switch {
 
     fn refuse(&self, incoming: IncomingId, code: u16) {
         self.core.inbound.refuse(incoming, code);
+    }
+
+    fn restore_bindings(&self, phone: PhoneId, bindings: Vec<Binding>) {
+        self.core.registrar.restore(&phone, bindings);
+    }
+
+    fn open_websocket(&self, socket: WebSocket) -> Option<Box<dyn WebSocketInput>> {
+        self.core.registrar.open_websocket(socket)
     }
 }

@@ -14,6 +14,7 @@ use tokio::sync::{Notify, mpsc};
 use yunling_switch_contract::{HangUpWhy, LegId, Owner, PlayId, PlayItem, PlayMode};
 
 use super::strays::{Stray, StraySender};
+use crate::phones::KEEP_ALIVE;
 use crate::sip::call::{Hop, Late, Remains};
 use crate::sip::stack::{Belongs, Message, Method, Start, Target};
 use crate::supervision::Vitals;
@@ -40,6 +41,9 @@ pub(super) enum LegCommand {
     Acknowledge,
     Ring,
     Answer,
+    SendDtmf(String),
+    TransferResult(u16),
+    Reconnect { page: String, auto_answer: bool },
 }
 
 /// Asks a leg to hang up: never lost, however full its queue is. The first reason counts.
@@ -269,6 +273,9 @@ impl Registry {
             Late::RepeatBack(bytes) => Stray::Send(bytes, Hop::Back(back)),
             Late::Ignore => return belongs,
             Late::NoSuchCall => match message.start() {
+                Start::Response { .. } if message.call_id().starts_with(KEEP_ALIVE) => {
+                    return belongs;
+                }
                 Start::Request(Method::Ack) | Start::Response { .. } => {
                     // Nobody waits for an answer to these.
                     metrics::counter!("switch_sip_dropped_total", "why" => "nobody").increment(1);

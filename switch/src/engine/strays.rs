@@ -96,10 +96,16 @@ pub(crate) fn refusal(request: &Message, standing: Standing, tag: u64) -> Option
         Method::Ack => return None,
         Method::Options if !in_dialog && required.is_some() => (420, "Bad Extension"),
         Method::Options if !in_dialog => (200, "OK"),
-        Method::Other | Method::Register if standing == Standing::Known => {
+        Method::Other | Method::Refer | Method::Notify | Method::Register
+            if standing == Standing::Known =>
+        {
             (405, "Method Not Allowed")
         }
-        Method::Other | Method::Register | Method::Invite if !in_dialog => (403, "Forbidden"),
+        Method::Other | Method::Refer | Method::Notify | Method::Register | Method::Invite
+            if !in_dialog =>
+        {
+            (403, "Forbidden")
+        }
         _ => (481, "Call/Transaction Does Not Exist"),
     };
     let allow = (standing == Standing::Known).then_some(ALLOW);

@@ -3,12 +3,14 @@
 use std::time::{Duration, Instant};
 
 use yunling_fuzz::{Limits, Target};
-use yunling_switch_contract::{Codec, Credentials, HangUpWhy, LegId, Peer, Transport};
+use yunling_switch_contract::{
+    Codec, Credentials, HangUpWhy, IncomingId, LegId, Peer, Source, Transport,
+};
 
 use super::{SIP_WORDS, assert_well_formed, read};
 use crate::sdp::Session;
 use crate::sip::authorizer::Authorizer;
-use crate::sip::call::{Call, Output, Purpose};
+use crate::sip::call::{Call, InviteServer, Output, Purpose};
 use crate::sip::ids::IdSource;
 use crate::sip::invite::{Invite, LocalParty};
 use crate::sip::stack::Target as Address;
@@ -61,6 +63,39 @@ struct Line {
 }
 
 impl Line {
+    /// Rings and answers the first message of the input.
+    fn answer(input: &[u8]) -> Option<Self> {
+        let invite = read(input.split(|byte| *byte == NEXT).next()?)?.ok()?;
+        let trunk = Address { transport: Transport::Udp, address: super::source(), listener: 0 };
+        let (now, timers, mut out) = (Instant::now(), Timers::default(), Vec::new());
+        let server = InviteServer::start(invite, trunk, "t".into(), timers, &mut out);
+        let dialog = server.describe(IncomingId(1), Source::Trunks(Vec::new()), now).dialog;
+        let local = LocalParty {
+            advertised: trunk.address,
+            transport: trunk.transport,
+            user_agent: "x".into(),
+            is_websocket: false,
+        };
+        let ours = Invite::inbound(
+            IdSource::new(&[3; 32]).inbound(&LegId::new("CA1"), &dialog),
+            &dialog,
+            None,
+            local,
+        );
+        let session = Session::new(1, trunk.address, vec![Codec::Pcma]);
+        let mut call = Call::new(
+            ours,
+            trunk,
+            Authorizer::new(None, [].into(), String::new()),
+            session,
+            timers,
+        );
+        call.accept(server, now, &mut out);
+        call.ring(now, &mut out);
+        call.answer(now, &mut out);
+        Some(Self { call, now, trunk, out, ended: 0, sent: 0 })
+    }
+
     fn dial() -> Self {
         let transport = Transport::Udp;
         let peer = Peer {
@@ -71,6 +106,7 @@ impl Line {
             advertised: "10.0.0.9:5060".parse().unwrap(),
             transport,
             user_agent: "x".into(),
+            is_websocket: false,
         };
         let ids = IdSource::new(&[3; 32]);
         let invite = Invite::new(&ids, &LegId::new("CA1"), 0, &peer, ("1", "2"), local);
@@ -220,21 +256,52 @@ fn seeds() -> Vec<Vec<u8>> {
 
 #[test]
 fn a_call_survives_any_peer_and_ends() {
+    survives("sip_call", seeds(), |_| Some(Line::dial()));
+}
+
+#[test]
+fn an_inbound_call_survives_any_caller_and_ends() {
+    let request = |method: &str, cseq: u32, headers: &str, body: &str| {
+        let tag = if cseq > 1 || method == "ACK" { ";tag=t" } else { "" };
+        format!(
+            "{method} sip:%2B2@h SIP/2.0\r\nVia: SIP/2.0/UDP h;branch=z9hG4bK{cseq}\r\n\
+             From: <sip:1@h>;tag=f\r\nTo: <sip:2@h>{tag}\r\nCall-ID: c\r\n\
+             CSeq: {cseq} {method}\r\nContact: <sip:1@h>\r\n{headers}\r\n{body}\u{1e}"
+        )
+    };
+    let mut seeds = Vec::new();
+    for headers in ["Require: 100rel\r\n", "Privacy: id\r\nRemote-Party-ID: <tel:1>\r\n"] {
+        for (offer, answer) in [(SDP, ""), ("", SDP)] {
+            let messages = [
+                request("INVITE", 1, headers, offer),
+                request("ACK", 1, "", answer),
+                request("PRACK", 2, "RAck: 1 1 INVITE\r\n", answer),
+                request("REFER", 3, "Refer-To: <sip:3@h>\r\n", ""),
+                request("CANCEL", 1, "", ""),
+                request("BYE", 4, "", ""),
+            ];
+            seeds.extend([1, 4, 6].map(|count| messages[..count].concat().into_bytes()));
+        }
+    }
+    survives("sip_inbound_call", seeds, Line::answer);
+}
+
+fn survives(name: &'static str, seeds: Vec<Vec<u8>>, start: fn(&[u8]) -> Option<Line>) {
     let words: Vec<&str> = SIP_WORDS
         .iter()
         .copied()
         .chain(["\u{1e}", "\u{1f}", "\u{1d}", "\u{1c}", "\u{1}"])
         .collect();
     let target = Target {
-        name: "sip_call",
+        name,
         run_by: "test -p yunling-switch --lib fuzzing::calls",
-        seeds: seeds(),
+        seeds,
         words: &words,
         longest: 16_384,
         limits: Limits { cpu_ms: 1_000, fixed_bytes: 1 << 20, bytes_per_byte: 256 },
     };
     target.run(|input| {
-        let mut line = Line::dial();
+        let mut line = start(input)?;
         let bound = 8_192 + input.len() * 8;
         line.settle(bound);
         let mut taken = 0;
@@ -278,6 +345,6 @@ fn a_call_survives_any_peer_and_ends() {
                 let _late = remains.on_message(&message);
             }
         }
-        outcome
+        Some(outcome)
     });
 }

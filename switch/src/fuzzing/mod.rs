@@ -7,6 +7,7 @@ mod calls;
 mod challenges;
 mod datagrams;
 mod descriptions;
+mod phones;
 
 use std::net::SocketAddr;
 

@@ -4,10 +4,13 @@ use std::time::{Duration, Instant};
 
 use yunling_switch_contract::MediaFigures;
 
+use super::heard::{Heard, What};
 use super::hearing::Hearing;
 use super::leg::SAMPLES_PER_MS;
-use super::relay::Relay;
+use super::pressed::Pressed;
+use super::relay::{DATAGRAM_LEN, Relay};
 use super::reports::Reports;
+use super::rtp;
 use super::sender::Sender;
 use super::silence::SilenceWatch;
 use super::socket::LegSockets;
@@ -18,6 +21,8 @@ use crate::random;
 /// Before the answer the peer is sent a packet of silence so often: gateways and NATs that wait for
 /// one let early media through, and a leg that nobody may speak to yet costs next to nothing.
 const OPENING_PAUSE: Duration = Duration::from_millis(200);
+/// The least time that a browser has to reconnect.
+const WEBRTC_SILENCE: Duration = Duration::from_secs(30);
 
 /// From the first description on.
 pub(super) struct Flow {
@@ -35,6 +40,8 @@ pub(super) struct Flow {
     pub(super) silence: SilenceWatch,
     /// When a packet opened the way before the answer.
     opened: Option<Instant>,
+    /// Digits that the platform sends to the peer.
+    dtmf: Option<Box<Pressed>>,
 }
 
 impl Flow {
@@ -53,6 +60,7 @@ impl Flow {
             track: None,
             silence: SilenceWatch::default(),
             opened: None,
+            dtmf: None,
         }
     }
 
@@ -97,15 +105,63 @@ impl Flow {
     }
 
     /// Looks whether the peer has just been silent for longer than it may.
-    pub(super) fn look_for_silence(&mut self, longest: Duration, now: Instant) -> Option<Duration> {
-        let signs = self.hearing.reception().received() + self.reports.taken();
+    pub(super) fn look_for_silence(
+        &mut self,
+        sockets: &LegSockets,
+        longest: Duration,
+        now: Instant,
+    ) -> Option<Duration> {
+        let (signs, longest) = match &sockets.webrtc {
+            Some(webrtc) => (webrtc.received(), longest.max(WEBRTC_SILENCE)),
+            None => (self.hearing.reception().received() + self.reports.taken(), longest),
+        };
         // A peer that holds us with `sendonly` or address 0.0.0.0 need not send anything.
         let is_expected = self.is_answered() && self.agreed.receive && self.agreed.send;
         self.silence.look(signs, is_expected, longest, now)
     }
 
     pub(super) fn report(&mut self, sockets: &LegSockets, now: Instant, bye: bool) {
-        self.reports.send(&sockets.rtcp, &self.sender, self.hearing.reception(), now, bye);
+        // The WebRTC transport sends its own reports.
+        if sockets.webrtc.is_none() {
+            self.reports.send(&sockets.rtcp, &self.sender, self.hearing.reception(), now, bye);
+        }
+    }
+
+    /// Queues DTMF digits for the peer.
+    pub(super) fn queue_dtmf(&mut self, digits: &str) {
+        let new = || Box::new(Pressed::new(u32::from_be_bytes(random::bytes())));
+        let queue = self.dtmf.get_or_insert_with(new);
+        digits.chars().for_each(|digit| queue.press(digit));
+    }
+
+    pub(super) fn has_dtmf(&self) -> bool {
+        self.dtmf.as_ref().is_some_and(|queue| queue.is_under_way())
+    }
+
+    /// Sends this frame's part of a queued digit, as an event or a tone. Returns whether it did.
+    pub(super) fn send_dtmf(
+        &mut self,
+        samples: u16,
+        sockets: &mut LegSockets,
+        buffer: &mut [u8; DATAGRAM_LEN],
+        now: Instant,
+    ) -> bool {
+        let Some(queue) = &mut self.dtmf else { return false };
+        let timestamp = self.sender.timestamp_at(now).unwrap_or(0);
+        let Some(key) = queue.next(timestamp, samples).filter(|_| self.agreed.send) else {
+            return false;
+        };
+        let mut heard = Heard::default();
+        heard.begin(true);
+        heard.keep(&key.packet(), What::Event, 0);
+        let ready = heard.packets().find_map(|packet| {
+            self.relay.datagram(packet, &self.agreed, &mut self.sender, buffer, now)
+        });
+        let Some(ready) = ready else { return false };
+        if sockets.send_rtp(&buffer[..ready.length], self.hearing.peer()) {
+            self.sender.sent(ready.length - rtp::HEADER_LEN);
+        }
+        true
     }
 
     pub(super) fn figures(&mut self) -> MediaFigures {

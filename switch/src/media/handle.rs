@@ -17,6 +17,7 @@ use super::Agreed;
 use super::homes::Home;
 use super::leg::Leg;
 use super::wall_clock;
+use super::webrtc::WebRtc;
 
 /// Names a leg within its shard; never used twice.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -39,6 +40,8 @@ pub(super) enum Command {
     AwaitKeys(LegKey, bool),
     /// The peer pressed a key by signalling.
     Press(LegKey, char),
+    SendDtmf(LegKey, String),
+    WebRtc(LegKey, Box<WebRtc>),
     /// Record, or change whom a recording takes down.
     Record(Box<Recording>, Home),
     /// End a recording.
@@ -200,6 +203,21 @@ impl MediaLeg {
     /// full command queue, or the plane was closed). Call [`Self::close`] for its figures.
     pub(crate) async fn ended(&self) {
         self.life.ended.cancelled().await;
+    }
+
+    /// Sends digits to the peer, in place of other audio.
+    pub(crate) fn send_dtmf(&self, digits: String) {
+        self.ask(Command::SendDtmf(self.key, digits));
+    }
+
+    /// Carries the leg's audio over WebRTC. Call it before [`MediaLeg::connect`].
+    pub(crate) fn set_webrtc(&self, webrtc: Box<WebRtc>) {
+        self.ask(Command::WebRtc(self.key, webrtc));
+    }
+
+    /// Ends the media after a fault. [`MediaLeg::ended`] completes.
+    pub(crate) fn abandon(&self) {
+        self.life.abandon();
     }
 
     fn ask(&self, command: Command) {

@@ -16,6 +16,7 @@ use super::pressed::{KeyPacket, Pressed};
 use super::relay::DATAGRAM_LEN;
 use super::socket::{Inbox, LegSockets, Port};
 use super::track::{Now, Track, limited};
+use super::webrtc::WebRtc;
 use super::{Agreed, g711, rtp, wheel};
 use crate::random;
 
@@ -174,7 +175,7 @@ impl Leg {
     ) {
         let hears = |flow: &&mut Flow| flow.agreed.send && flow.is_answered();
         let Some(flow) = self.flow.as_mut().filter(hears) else { return };
-        if self.playout.is_some() {
+        if self.playout.is_some() || flow.has_dtmf() {
             return;
         }
         let now = Instant::now();
@@ -188,7 +189,7 @@ impl Leg {
             }
             let Some(ready) = relay.datagram(packet, agreed, sender, buffer, now) else { continue };
             let datagram = &buffer[..ready.length];
-            let left = self.sockets.rtp.send_to(datagram, hearing.peer()).is_ok();
+            let left = self.sockets.send_rtp(datagram, hearing.peer());
             if left {
                 sender.sent(datagram.len() - rtp::HEADER_LEN);
             }
@@ -210,6 +211,16 @@ impl Leg {
     pub(super) fn await_keys(&mut self, on: bool) {
         self.keys_awaited = on;
         self.set_detector();
+    }
+
+    pub(super) fn set_webrtc(&mut self, webrtc: Box<WebRtc>) {
+        webrtc.install(&mut self.sockets.webrtc);
+    }
+
+    pub(super) fn send_dtmf(&mut self, digits: &str) {
+        if let Some(flow) = &mut self.flow {
+            flow.queue_dtmf(digits);
+        }
     }
 
     /// The peer pressed a key by signalling, which counts unless it came in the media as well.
@@ -245,6 +256,7 @@ impl Leg {
         let Some(flow) = &mut self.flow else { return };
         let codec = flow.agreed.codec;
         let samples = u16::from(flow.agreed.frame_ms()) * SAMPLES_PER_MS;
+        let sent_dtmf = flow.send_dtmf(samples, &mut self.sockets, buffer, due.at);
         let datagram = &mut buffer[..rtp::HEADER_LEN + usize::from(samples)];
         let (header, payload) = datagram.split_at_mut(rtp::HEADER_LEN);
 
@@ -274,12 +286,12 @@ impl Leg {
         flow.pass_over(due.skipped);
         let is_supplied =
             if mixes { flow.relay.is_pressing(due.at) } else { flow.relay.supplies(due.at) };
-        if is_supplied && !plays && filled == 0 {
+        if sent_dtmf || (is_supplied && !plays && filled == 0 && !flow.has_dtmf()) {
             // The peer is sent another leg's packets as they come; in a mix, its keys.
         } else if flow.may_send(due.at) {
             let numbers = flow.sender.next(codec.payload_type(), samples, due.at);
             header.copy_from_slice(&numbers.to_bytes());
-            let left = self.sockets.rtp.send_to(datagram, flow.hearing.peer()).is_ok();
+            let left = self.sockets.send_rtp(datagram, flow.hearing.peer());
             if left {
                 flow.sender.sent(usize::from(samples));
             }
@@ -289,7 +301,9 @@ impl Leg {
         } else {
             flow.sender.pass(u32::from(samples));
         }
-        if flow.reports.is_due(due.at) {
+        if let Some(webrtc) = &mut self.sockets.webrtc {
+            webrtc.on_time(&self.sockets.rtp, due.at);
+        } else if flow.reports.is_due(due.at) {
             flow.report(&self.sockets, due.at, false);
         }
         if let Some(play) = over {
@@ -315,7 +329,7 @@ impl Leg {
             return;
         };
         match port {
-            Port::Rtp => inbox.receive(&self.sockets.rtp, |datagram| {
+            Port::Rtp => self.sockets.receive_rtp(inbox, flow.agreed.remote, |datagram| {
                 flow.hearing.take(datagram, &flow.agreed, &self.events, heard, meter);
             }),
             Port::Rtcp => inbox.receive(&self.sockets.rtcp, |datagram| {
@@ -327,7 +341,9 @@ impl Leg {
     /// Tells if the peer has fallen silent for longer than it may.
     pub(super) fn look_for_silence(&mut self, longest: Duration, now: Instant) {
         let flow = self.flow.as_mut();
-        if let Some(silent) = flow.and_then(|flow| flow.look_for_silence(longest, now)) {
+        if let Some(silent) =
+            flow.and_then(|flow| flow.look_for_silence(&self.sockets, longest, now))
+        {
             self.events.media_lost(silent);
         }
     }

@@ -71,6 +71,7 @@ mod telephone_event;
 mod ties;
 mod track;
 mod wall_clock;
+mod webrtc;
 mod wheel;
 
 #[cfg(test)]
@@ -81,3 +82,4 @@ pub(crate) use agreed::{Agreed, Phase};
 pub use config::MediaConfig;
 pub(crate) use handle::MediaLeg;
 pub(crate) use plane::{MediaPlane, MediaStartError};
+pub(crate) use webrtc::{Certificate, WebRtc};

@@ -258,6 +258,12 @@ impl Shard {
             Command::Press(key, pressed) => {
                 self.attempt(key, |leg| leg.press(pressed));
             }
+            Command::SendDtmf(key, digits) => {
+                self.attempt(key, |leg| leg.send_dtmf(&digits));
+            }
+            Command::WebRtc(key, webrtc) => {
+                self.attempt(key, |leg| leg.set_webrtc(webrtc));
+            }
             Command::Close(key) => {
                 if let Some(seat) = self.by_key.get(&key).copied() {
                     self.end(seat);

@@ -17,6 +17,7 @@ use yunling_switch_contract::SAMPLE_RATE_HZ;
 
 use super::ports::PortLease;
 use super::wall_clock;
+use super::webrtc::WebRtc;
 
 /// Expedited forwarding (RFC 3246) in the upper six bits of the traffic class: voice.
 const TRAFFIC_CLASS: u32 = 46 << 2;
@@ -39,10 +40,11 @@ pub(super) enum Port {
 }
 
 /// RTP on an even port, RTCP on the odd one above it (RFC 3550 §11).
-#[derive(Debug)]
 pub(super) struct LegSockets {
     pub(super) rtp: UdpSocket,
     pub(super) rtcp: UdpSocket,
+    /// Set for a browser, which uses only the RTP port.
+    pub(super) webrtc: Option<Box<WebRtc>>,
     /// After the sockets, so that the ports are free when they go back.
     lease: PortLease,
 }
@@ -52,7 +54,30 @@ impl LegSockets {
     pub(super) fn bind(address: IpAddr, lease: PortLease) -> io::Result<Self> {
         let rtp = bind(SocketAddr::new(address, lease.rtp()))?;
         let rtcp = bind(SocketAddr::new(address, lease.rtcp()))?;
-        Ok(Self { rtp, rtcp, lease })
+        Ok(Self { rtp, rtcp, webrtc: None, lease })
+    }
+
+    /// Sends an RTP packet. Returns false if it was dropped.
+    pub(super) fn send_rtp(&mut self, packet: &[u8], peer: SocketAddr) -> bool {
+        match &mut self.webrtc {
+            Some(webrtc) => webrtc.send(&self.rtp, packet),
+            None => self.rtp.send_to(packet, peer).is_ok(),
+        }
+    }
+
+    /// Receives RTP. A browser's packets are authenticated, so they count as coming from `peer`.
+    pub(super) fn receive_rtp(
+        &mut self,
+        inbox: &mut Inbox,
+        peer: SocketAddr,
+        mut take: impl FnMut(Datagram<'_>),
+    ) {
+        inbox.receive(&self.rtp, |datagram| match &mut self.webrtc {
+            Some(webrtc) => webrtc.receive(&self.rtp, datagram, |bytes| {
+                take(Datagram { bytes, from: peer, arrived: datagram.arrived });
+            }),
+            None => take(datagram),
+        });
     }
 
     /// Throws away what came to both before an instant (since Unix's epoch): a thread that wakes late

@@ -3,9 +3,11 @@
 mod negotiate;
 mod parse;
 mod session;
+mod webrtc;
 
 pub(crate) use negotiate::{Agreement, Unusable, take_answer, take_offer};
-pub(crate) use session::Session;
+pub(crate) use session::{Session, TELEPHONE_EVENT};
+pub(crate) use webrtc::{LocalWebRtc, RemoteWebRtc, WebRtcKeys};
 
 /// Which way audio flows, as the side that wrote the attribute sees it (RFC 8866 §6.7).
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -7,6 +7,7 @@ use yunling_switch_contract::Codec;
 use super::Direction;
 use super::parse::{self, Description, Media};
 use super::session::{self, AnswerLine, Session};
+use super::webrtc::{self, RemoteWebRtc};
 
 /// What both sides agreed on, as we see it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -43,12 +44,15 @@ pub(crate) enum Unusable {
     NoCommonCodec,
     #[error("the peer's session description has no address to send to")]
     NoAddress,
+    /// A browser's description lacks what WebRTC needs.
+    #[error("the peer's session description has no ICE credentials or SHA-256 fingerprint")]
+    NoKeys,
 }
 
 /// Takes the peer's answer to our offer.
 pub(crate) fn take_answer(answer: &str, session: &Session) -> Result<Agreement, Unusable> {
-    let description = parse::parse(answer).ok_or(Unusable::Malformed)?;
-    let media = usable_audio(&description).next().ok_or(Unusable::NoAudio)?;
+    let description = read(answer, session)?;
+    let media = usable_audio(&description, session).next().ok_or(Unusable::NoAudio)?;
     let (codec, _) = common_codec(media, session.codecs()).ok_or(Unusable::NoCommonCodec)?;
     let agreement = agree(media, codec)?;
     // Ours is free for the peer's events unless the peer gave the number to something else.
@@ -63,15 +67,15 @@ pub(crate) fn take_offer(
     offer: &str,
     session: &mut Session,
 ) -> Result<(Agreement, String), Unusable> {
-    let description = parse::parse(offer).ok_or(Unusable::Malformed)?;
-    if usable_audio(&description).next().is_none() {
+    let description = read(offer, session)?;
+    if usable_audio(&description, session).next().is_none() {
         return Err(Unusable::NoAudio);
     }
     let (chosen, codec, payload_type) = description
         .media
         .iter()
         .enumerate()
-        .filter(|(_, media)| is_usable_audio(media))
+        .filter(|(_, media)| is_usable_audio(media, session))
         .find_map(|(index, media)| {
             let (codec, payload_type) = common_codec(media, session.codecs())?;
             Some((index, codec, payload_type))
@@ -101,12 +105,17 @@ pub(crate) fn take_offer(
     Ok((agreement, answer))
 }
 
-fn usable_audio<'a, 'b>(description: &'b Description<'a>) -> impl Iterator<Item = &'b Media<'a>> {
-    description.media.iter().filter(|media| is_usable_audio(media))
+fn usable_audio<'a, 'b>(
+    description: &'b Description<'a>,
+    session: &Session,
+) -> impl Iterator<Item = &'b Media<'a>> {
+    description.media.iter().filter(|media| is_usable_audio(media, session))
 }
 
-fn is_usable_audio(media: &Media<'_>) -> bool {
-    media.kind == "audio" && media.port != 0 && matches!(media.protocol, "RTP/AVP" | "RTP/AVPF")
+fn is_usable_audio(media: &Media<'_>, session: &Session) -> bool {
+    let protocols: &[&str] =
+        if session.webrtc.is_some() { &[webrtc::PROTOCOL] } else { &["RTP/AVP", "RTP/AVPF"] };
+    media.kind == "audio" && media.port != 0 && protocols.contains(&media.protocol)
 }
 
 /// The first of the peer's formats that we speak, and the payload type it has there.
@@ -161,6 +170,19 @@ fn ptime(media: &Media<'_>) -> u8 {
     let limit = media.maxptime_ms.unwrap_or(u16::MAX);
     let tens = wanted.min(limit).clamp(10, 60) / 10 * 10;
     u8::try_from(tens).unwrap_or(20)
+}
+
+fn read<'a>(text: &'a str, session: &Session) -> Result<Description<'a>, Unusable> {
+    let mut description = parse::parse(text).ok_or(Unusable::Malformed)?;
+    if let Some(local) = &session.webrtc {
+        let remote = RemoteWebRtc::parse(text).ok_or(Unusable::NoKeys)?;
+        session.dtls_role.get_or_init(|| if remote.is_passive { "active" } else { "passive" });
+        // ICE finds the address. A browser's 0.0.0.0 is a placeholder and does not mean hold.
+        for media in &mut description.media {
+            media.address = Some(local.candidate.ip());
+        }
+    }
+    Ok(description)
 }
 
 #[cfg(test)]

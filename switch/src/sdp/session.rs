@@ -2,13 +2,15 @@
 
 use std::fmt::Write as _;
 use std::net::SocketAddr;
+use std::sync::OnceLock;
 
 use yunling_switch_contract::Codec;
 
 use super::Direction;
+use super::webrtc::{self, LocalWebRtc};
 
 /// The payload type that we give telephone-event in our own offers.
-pub(super) const TELEPHONE_EVENT: u8 = 101;
+pub(crate) const TELEPHONE_EVENT: u8 = 101;
 
 /// What stays the same over all descriptions of one leg.
 #[derive(Debug, Clone)]
@@ -19,6 +21,9 @@ pub(crate) struct Session {
     codecs: Vec<Codec>,
     /// The media lines of the last description that we wrote.
     media: String,
+    pub(super) webrtc: Option<Box<LocalWebRtc>>,
+    /// Our DTLS role, which the first answer fixes.
+    pub(super) dtls_role: OnceLock<&'static str>,
 }
 
 /// An `m=` line of an answer.
@@ -39,7 +44,21 @@ pub(super) enum AnswerLine<'a> {
 impl Session {
     /// Begins a session. `id` tells it from others of this host (RFC 8866 §5.2).
     pub(crate) fn new(id: u32, local: SocketAddr, codecs: Vec<Codec>) -> Self {
-        Self { id, version: 0, local, codecs, media: String::new() }
+        Self {
+            id,
+            version: 0,
+            local,
+            codecs,
+            media: String::new(),
+            webrtc: None,
+            dtls_role: OnceLock::new(),
+        }
+    }
+
+    /// A session with a browser.
+    pub(crate) fn webrtc(id: u32, local: LocalWebRtc, codecs: Vec<Codec>) -> Self {
+        let plain = Self::new(id, local.candidate, codecs);
+        Self { webrtc: Some(Box::new(local)), ..plain }
     }
 
     /// The codecs that we speak on this leg, in order of preference.
@@ -50,7 +69,8 @@ impl Session {
     /// An offer of all that we speak.
     pub(crate) fn offer(&mut self) -> String {
         let mut text = String::with_capacity(512);
-        let _infallible = write!(text, "m=audio {} RTP/AVP", self.local.port());
+        let protocol = if self.webrtc.is_some() { webrtc::PROTOCOL } else { "RTP/AVP" };
+        let _infallible = write!(text, "m=audio {} {protocol}", self.local.port());
         for codec in &self.codecs {
             let _infallible = write!(text, " {}", codec.payload_type());
         }
@@ -61,6 +81,7 @@ impl Session {
         }
         push_telephone_event(&mut text, TELEPHONE_EVENT);
         text.push_str("a=ptime:20\r\na=sendrecv\r\n");
+        text.extend(self.webrtc.as_ref().map(|local| local.attributes("actpass")));
         self.describe(text)
     }
 
@@ -81,6 +102,8 @@ impl Session {
                         push_telephone_event(&mut text, *event);
                     }
                     let _infallible = write!(text, "a=ptime:20\r\na={}\r\n", direction.name());
+                    let role = self.dtls_role.get().unwrap_or(&"passive");
+                    text.extend(self.webrtc.as_ref().map(|local| local.attributes(role)));
                 }
                 AnswerLine::Refused { kind, protocol, formats } => {
                     let _infallible =
@@ -96,8 +119,9 @@ impl Session {
     pub(crate) fn current(&self) -> String {
         let ip = self.local.ip();
         let family = if ip.is_ipv4() { "IP4" } else { "IP6" };
+        let ice = if self.webrtc.is_some() { "a=ice-lite\r\na=group:BUNDLE 0\r\n" } else { "" };
         format!(
-            "v=0\r\no=- {} {} IN {family} {ip}\r\ns=-\r\nc=IN {family} {ip}\r\nt=0 0\r\n{}",
+            "v=0\r\no=- {} {} IN {family} {ip}\r\ns=-\r\nc=IN {family} {ip}\r\nt=0 0\r\n{ice}{}",
             self.id, self.version, self.media
         )
     }

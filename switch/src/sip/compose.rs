@@ -14,6 +14,10 @@ use super::stack::{Message, Method, reason_phrase};
 /// The methods that we take, for Allow (RFC 3261 §20.5).
 pub(crate) const ALLOW: &str = "INVITE, ACK, CANCEL, BYE, OPTIONS, INFO, UPDATE, PRACK";
 
+/// The same for phones, which may transfer calls.
+pub(crate) const ALLOW_PHONES: &str =
+    "INVITE, ACK, CANCEL, BYE, OPTIONS, INFO, UPDATE, PRACK, REFER";
+
 /// A message under construction.
 #[derive(Debug)]
 pub(crate) struct Composer {
@@ -107,8 +111,13 @@ impl Composer {
     /// Ends the message with a session description, if there is one.
     pub(crate) fn sdp(self, sdp: Option<&str>) -> Bytes {
         let Some(sdp) = sdp else { return self.bare() };
-        let mut composer = self.header("Content-Type", "application/sdp");
-        let _infallible = write!(composer.text, "Content-Length: {}\r\n\r\n{sdp}", sdp.len());
+        self.body("application/sdp", sdp)
+    }
+
+    /// Ends the message with a body.
+    pub(crate) fn body(self, content_type: &str, body: &str) -> Bytes {
+        let mut composer = self.header("Content-Type", content_type);
+        let _infallible = write!(composer.text, "Content-Length: {}\r\n\r\n{body}", body.len());
         composer.text.into()
     }
 }

@@ -1,10 +1,11 @@
-//! Digest authentication, the client's side (RFC 7616, RFC 8760, RFC 3261 §22.4). Pure: the client
+//! Digest authentication, both sides (RFC 7616, RFC 8760, RFC 3261 §22.4). Pure: the client
 //! nonce is an argument.
 //!
 //! Our own, because the stack's refuses `SHA-256` by its registered name and writes `nc` wrongly.
 
 use std::fmt::Write as _;
 
+use aws_lc_rs::constant_time::verify_slices_are_equal;
 use aws_lc_rs::digest::{SHA256, digest};
 use md5::{Digest as _, Md5};
 use yunling_switch_contract::Credentials;
@@ -141,8 +142,7 @@ impl Challenge {
         })
     }
 
-    /// The value of the Authorization or Proxy-Authorization header.
-    pub(crate) fn answer(&self, credentials: &Credentials, attempt: Attempt<'_>) -> String {
+    fn response(&self, credentials: &Credentials, attempt: Attempt<'_>) -> String {
         let Attempt { method, uri, nonce_count, cnonce } = attempt;
         let hash = |text: &str| self.hash.hex(text);
         let mut a1 =
@@ -152,11 +152,17 @@ impl Challenge {
         }
         let a2 = hash(&format!("{method}:{uri}"));
         let nonce = &self.nonce;
-        let response = if self.qop_auth {
+        if self.qop_auth {
             hash(&format!("{a1}:{nonce}:{nonce_count:08x}:{cnonce}:auth:{a2}"))
         } else {
             hash(&format!("{a1}:{nonce}:{a2}"))
-        };
+        }
+    }
+
+    /// The value of the Authorization or Proxy-Authorization header.
+    pub(crate) fn answer(&self, credentials: &Credentials, attempt: Attempt<'_>) -> String {
+        let Attempt { uri, nonce_count, cnonce, .. } = attempt;
+        let (nonce, response) = (&self.nonce, self.response(credentials, attempt));
         let mut value = String::with_capacity(320);
         value.push_str("Digest username=");
         push_quoted(&mut value, &credentials.username);
@@ -181,6 +187,62 @@ impl Challenge {
             let _infallible = write!(value, ", cnonce=\"{cnonce}\"");
         }
         value
+    }
+}
+
+/// A client's Authorization header.
+#[derive(Debug)]
+pub(crate) struct Authorization {
+    /// The challenge, as the client repeats it.
+    challenge: Challenge,
+    pub username: String,
+    /// 0 without `qop`, when the response does not cover it.
+    pub nonce_count: u32,
+    uri: String,
+    cnonce: String,
+    response: String,
+}
+
+impl Authorization {
+    pub(crate) fn parse(value: &str) -> Option<Self> {
+        let challenge = Challenge::parse(value).ok()?;
+        let (_, fields) = value.trim().split_once([' ', '\t'])?;
+        let field = |wanted: &str| {
+            let mut fields = split_outside(fields, b',').filter_map(|field| field.split_once('='));
+            let (_, value) = fields.find(|(name, _)| name.trim().eq_ignore_ascii_case(wanted))?;
+            Some(unescape(value.trim()))
+        };
+        Some(Self {
+            username: field("username")?,
+            nonce_count: if challenge.qop_auth {
+                u32::from_str_radix(&field("nc")?, 16).ok()?
+            } else {
+                0
+            },
+            uri: field("uri")?,
+            cnonce: field("cnonce").unwrap_or_default(),
+            response: field("response")?.to_ascii_lowercase(),
+            challenge,
+        })
+    }
+
+    pub(crate) fn nonce(&self) -> &str {
+        self.challenge.nonce()
+    }
+
+    /// Whether it answers a challenge with this realm and algorithm.
+    pub(crate) fn is_for(&self, realm: &str, sha256: bool) -> bool {
+        self.challenge.realm == realm && (self.challenge.hash == Hash::Sha256) == sha256
+    }
+
+    /// Whether the client used this password. The comparison takes constant time.
+    pub(crate) fn proves(&self, method: &str, password: &str) -> bool {
+        let credentials =
+            Credentials { username: self.username.clone(), password: password.to_owned() };
+        let attempt =
+            Attempt { method, uri: &self.uri, nonce_count: self.nonce_count, cnonce: &self.cnonce };
+        let expected = self.challenge.response(&credentials, attempt);
+        verify_slices_are_equal(expected.as_bytes(), self.response.as_bytes()).is_ok()
     }
 }
 

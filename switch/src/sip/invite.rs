@@ -5,10 +5,11 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use yunling_switch_contract::{
-    DialogState, IdentityHeader, LegId, Peer, ReliableProvisionals, SessionTimer, Transport,
+    DialPhone, DialogState, IdentityHeader, LegId, Peer, ReliableProvisionals, SessionTimer,
+    Transport,
 };
 
-use super::compose::{ALLOW, Composer};
+use super::compose::{ALLOW, ALLOW_PHONES, Composer};
 use super::fields::options::{RELIABLE, TIMER};
 use super::fields::uri::{bracketed, clean_host, escape_user, user_of};
 use super::ids::{CallIds, IdSource};
@@ -23,12 +24,15 @@ pub(crate) struct LocalParty {
     pub transport: Transport,
     /// User-Agent.
     pub user_agent: Arc<str>,
+    /// The transport is a WebSocket.
+    pub is_websocket: bool,
 }
 
 impl LocalParty {
     /// A Via entry.
     pub(crate) fn via(&self, branch: &str) -> String {
         let transport = match self.transport {
+            _ if self.is_websocket => "WS",
             Transport::Udp => "UDP",
             Transport::Tcp => "TCP",
             Transport::Tls => "TLS",
@@ -38,7 +42,8 @@ impl LocalParty {
 
     /// A Contact entry.
     pub(crate) fn contact(&self, user: &str) -> String {
-        let parameter = transport_parameter(self.transport);
+        let parameter =
+            if self.is_websocket { ";transport=ws" } else { transport_parameter(self.transport) };
         let at = if user.is_empty() { "" } else { "@" };
         format!("<sip:{user}{at}{}{parameter}>", self.advertised)
     }
@@ -73,7 +78,10 @@ pub(crate) struct Invite {
     /// What stands in Route until an answer says otherwise (RFC 3608 §6.1). All goes to the trunk all
     /// the same: it is our way into that network.
     pub routes: Vec<String>,
-    identity: Option<(&'static str, String)>,
+    /// The peer is an agent's phone.
+    pub is_phone: bool,
+    /// The identity header for a trunk, or Call-Info for a phone.
+    extra_header: Option<(&'static str, String)>,
 }
 
 impl Invite {
@@ -112,7 +120,8 @@ impl Invite {
             session_timer: peer.session_timer,
             reliable: peer.reliable,
             routes: Vec::new(),
-            identity,
+            is_phone: false,
+            extra_header: identity,
             local,
         }
     }
@@ -134,8 +143,46 @@ impl Invite {
             session_timer: peer.map(|peer| peer.session_timer).unwrap_or_default(),
             reliable: peer.map(|peer| peer.reliable).unwrap_or_default(),
             routes: Vec::new(),
-            identity: None,
+            is_phone: peer.is_none(),
+            extra_header: None,
         }
+    }
+
+    /// Prepares an INVITE to a phone's registered Contact.
+    pub(crate) fn to_phone(
+        ids: CallIds,
+        dial: &DialPhone,
+        contact: String,
+        local: LocalParty,
+    ) -> Self {
+        let host = bracketed(&local.advertised.ip().to_string());
+        let user =
+            if dial.from.is_empty() { "anonymous".to_owned() } else { escape_user(&dial.from) };
+        Self {
+            ids,
+            from_uri: format!("sip:{user}@{host}"),
+            to_uri: format!("sip:{}@{host}", escape_user(&dial.phone.user)),
+            uri: contact,
+            user,
+            // A WebPhone's call outlives its socket, so a failed refresh must not end it.
+            session_timer: if local.is_websocket {
+                SessionTimer::Off
+            } else {
+                SessionTimer::default()
+            },
+            reliable: ReliableProvisionals::Off,
+            routes: Vec::new(),
+            is_phone: true,
+            extra_header: dial
+                .auto_answer
+                .then(|| ("Call-Info", format!("<sip:{host}>;answer-after=0"))),
+            local,
+        }
+    }
+
+    /// The value of Allow.
+    pub(crate) fn allow(&self) -> &'static str {
+        if self.is_phone { ALLOW_PHONES } else { ALLOW }
     }
 
     /// The options that we have and offer, for Supported; nothing if that is none.
@@ -158,11 +205,11 @@ impl Invite {
             .head(Method::Invite, cseq)
             .header("To", format_args!("<{}>", self.to_uri))
             .header("Contact", self.local.contact(&self.user))
-            .header("Allow", ALLOW)
+            .header("Allow", self.allow())
             .maybe("Supported", self.supported())
             .maybe("Require", required)
             .header("User-Agent", &self.local.user_agent);
-        if let Some((name, value)) = &self.identity {
+        if let Some((name, value)) = &self.extra_header {
             request = request.header(name, value);
         }
         for (name, value) in further {
@@ -218,6 +265,7 @@ mod tests {
             advertised: "192.0.2.1:5060".parse().unwrap(),
             transport,
             user_agent: "Yunling".into(),
+            is_websocket: false,
         };
         let ids = IdSource::new(&[1; 32]);
         Invite::new(&ids, &LegId::new("CA1"), 0, &peer, ("138#", "010"), local)
@@ -279,6 +327,7 @@ mod tests {
                 advertised: "192.0.2.1:5060".parse().unwrap(),
                 transport: Transport::Udp,
                 user_agent: "Yunling".into(),
+                is_websocket: false,
             };
             let ids = IdSource::new(&[1; 32]);
             let invite = Invite::new(&ids, &LegId::new("CA1"), 0, &peer, ("138", "010"), local);

@@ -127,7 +127,7 @@ mod tests {
 
     fn party(transport: Transport) -> LocalParty {
         let advertised = "192.0.2.1:5060".parse().unwrap();
-        LocalParty { advertised, transport, user_agent: "Yunling".into() }
+        LocalParty { advertised, transport, user_agent: "Yunling".into(), is_websocket: false }
     }
 
     const LABELS: Labels<'static> = Labels { call_id: "c", tag: "t", branch: "z9hG4bKb", cseq: 7 };

@@ -1,6 +1,7 @@
 //! One leg's task: the shell round the call machine. It owns the leg's media, feeds the machine
 //! with messages, timers and the platform's wishes, and carries out what it decides.
 
+mod phone;
 mod setup;
 
 use std::collections::VecDeque;
@@ -25,6 +26,8 @@ use crate::media::{Agreed, MediaLeg, Phase};
 use crate::sdp::Agreement;
 use crate::sip::call::{Call, Hop, Output, Purpose, Sending};
 use crate::sip::stack::{Lost, Reached, Target, Unreachable};
+use phone::Phone;
+pub(super) use phone::PhoneDialogs;
 pub(super) use setup::Setup;
 
 /// Starts a leg's task.
@@ -51,6 +54,9 @@ async fn supervise(core: Arc<Core>, setup: Setup, ends: LegEnds, report: Report)
         peer: None,
         flow: None,
         followed: None,
+        phone: None,
+        is_held: false,
+        is_reconnecting: false,
         lost: None,
     };
     let ran = AssertUnwindSafe(leg.run(setup, &ends.hang_up)).catch_unwind().await;
@@ -80,6 +86,11 @@ struct Leg {
     /// The connection that a trunk's INVITE came over.
     flow: Option<Target>,
     followed: Option<Following>,
+    phone: Option<Box<Phone>>,
+    /// A phone has us on hold.
+    is_held: bool,
+    /// The leg is answered and its current dialog is not.
+    is_reconnecting: bool,
     /// Of the connection that the INVITE goes over, and then the BYE.
     lost: Lost,
 }
@@ -108,10 +119,12 @@ impl Leg {
     async fn serve(&mut self, hang_up: &HangUpLatch) {
         let mut hung_up = false;
         let mut commands_open = true;
-        while let Some(call) = self.call.as_ref().filter(|call| !call.is_over()) {
+        while let Some(call) =
+            self.call.as_ref().filter(|call| !call.is_over() || !self.report.is_ended())
+        {
             let deadline = call.deadline();
             let on_connection = call.hangs_on_connection();
-            let live = !call.is_reported();
+            let live = !self.report.is_ended();
             let wake = tokio::select! {
                 biased;
                 why = hang_up.asked(), if live && !hung_up => Wake::HangUp(why),
@@ -132,9 +145,23 @@ impl Leg {
             match wake {
                 Wake::HangUp(why) => {
                     hung_up = true;
-                    call.on_hang_up(why, now, &mut out);
+                    if self.phone.is_some() {
+                        Box::pin(self.hang_up_phone(why)).await;
+                    } else {
+                        call.on_hang_up(why, now, &mut out);
+                    }
                 }
-                Wake::Letter(letter) => call.on_message(&letter.0, letter.1, now, &mut out),
+                Wake::Letter(letter) => {
+                    let back =
+                        self.phone.as_mut().map_or(letter.1, |phone| phone.observe(call, &letter));
+                    call.on_message(&letter.0, back, now, &mut out);
+                }
+                Wake::Command(LegCommand::TransferResult(code)) => {
+                    call.finish_transfer(code, now, &mut out)
+                }
+                Wake::Command(LegCommand::Reconnect { page, auto_answer }) if !hung_up => {
+                    Box::pin(self.reconnect(page, auto_answer)).await;
+                }
                 Wake::Command(LegCommand::Acknowledge) => call.acknowledge(&mut out),
                 Wake::Command(LegCommand::Ring) => call.ring(now, &mut out),
                 Wake::Command(LegCommand::Answer) => call.answer(now, &mut out),
@@ -155,7 +182,7 @@ impl Leg {
     async fn on_connection_lost(&mut self, out: &mut Vec<Output>) {
         self.lost = None;
         let (Some(call), Some(trunk)) = (&mut self.call, self.trunk) else { return };
-        if call.wants_reconnection() {
+        if call.wants_reconnection() && self.phone.is_none() {
             match self.core.stack.reach_again(trunk).await {
                 Ok(Reached { party, lost, .. }) => {
                     self.lost = lost;
@@ -195,7 +222,9 @@ impl Leg {
                     media.await_keys(on);
                 }
             }
-            (LegCommand::StopPlay(_), None)
+            (LegCommand::SendDtmf(digits), Some(media)) => media.send_dtmf(digits),
+            (LegCommand::StopPlay(_) | LegCommand::SendDtmf(_), None)
+            | (LegCommand::TransferResult(_) | LegCommand::Reconnect { .. }, _)
             | (LegCommand::Acknowledge | LegCommand::Ring | LegCommand::Answer, _) => {}
         }
     }
@@ -209,6 +238,17 @@ impl Leg {
                         outputs.extend(self.on_send_failed(purpose, &error));
                     }
                 }
+                Output::Trying
+                | Output::Ringing { .. }
+                | Output::Early(_)
+                | Output::StopMedia
+                | Output::Ended(_)
+                    if self.is_reconnecting => {}
+                Output::Answered { agreement, .. } if self.is_reconnecting => {
+                    self.is_reconnecting = false;
+                    outputs.push_front(Output::Changed(agreement));
+                }
+                Output::Transfer(target) => outputs.extend(self.on_transfer(target)),
                 Output::Trying => {
                     self.on_reply();
                     self.report.deliver(EventKind::Trying);
@@ -218,7 +258,10 @@ impl Leg {
                     self.report.deliver(EventKind::Ringing { code, early_media });
                 }
                 Output::Early(agreement) => self.connect(agreement, Phase::Early),
-                Output::Answered { dialog, agreement } => {
+                Output::Answered { mut dialog, agreement } => {
+                    if let Some(phone) = &self.phone {
+                        dialog.origin = Some(phone.origin());
+                    }
                     self.on_reply();
                     if self.peer.is_some() {
                         figures::answered(self.dialled_at.elapsed());
@@ -232,7 +275,10 @@ impl Leg {
                     };
                     self.report.deliver(EventKind::Answered { dialog, media });
                 }
-                Output::Changed(agreement) => self.connect(agreement, Phase::Answered),
+                Output::Changed(agreement) => {
+                    self.connect(agreement, Phase::Answered);
+                    self.report_hold(!agreement.send);
+                }
                 Output::Key(key) => match &self.media {
                     // Which knows whether it has come in the media as well.
                     Some(media) => media.press(key),
@@ -269,6 +315,9 @@ impl Leg {
 
     /// Uses the connection of an inbound call while it is open, and a new one after that.
     fn route(&self, hop: Hop) -> Hop {
+        if let Some(phone) = &self.phone {
+            return phone.route(hop);
+        }
         let (Some(flow), Some(trunk)) = (self.flow, self.trunk) else { return hop };
         match (hop, self.core.stack.is_linked(&flow)) {
             (Hop::Uri { .. }, true) => Hop::Known(flow),
@@ -306,6 +355,10 @@ impl Leg {
 
     fn connect(&self, agreement: Agreement, phase: Phase) {
         let (Some(media), Some(trunk)) = (&self.media, &self.trunk) else { return };
+        if let Some(Err(error)) = self.phone.as_ref().map(|phone| phone.secure(media)) {
+            tracing::error!(%error, "cannot start WebRTC: check the announced media address");
+            return media.abandon();
+        }
         let mut allowed = vec![agreement.remote.ip()];
         if !allowed.contains(&trunk.address.ip()) {
             allowed.push(trunk.address.ip());

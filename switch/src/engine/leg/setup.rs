@@ -5,9 +5,11 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Instant;
 
-use yunling_switch_contract::{Accept, Dial, HangUpWhy, Termination, TerminationKind};
+use yunling_switch_contract::{
+    Accept, Dial, DialPhone, HangUpWhy, Source, Termination, TerminationKind,
+};
 
-use super::Leg;
+use super::{Leg, Phone};
 use crate::engine::figures;
 use crate::engine::inbound::Pending;
 use crate::engine::registry::{HangUpLatch, Registry};
@@ -21,6 +23,7 @@ use crate::sip::stack::Reached;
 /// How a leg begins.
 pub(in crate::engine) enum Setup {
     Dial(Box<Dial>),
+    DialPhone(Box<DialPhone>),
     Accept(Box<Accept>, Box<Pending>),
 }
 
@@ -37,6 +40,7 @@ impl Leg {
         };
         match setup {
             Setup::Dial(dial) => self.dial(&dial, local, hang_up).await,
+            Setup::DialPhone(dial) => self.dial_phone(*dial, 0).await,
             Setup::Accept(accept, pending) => self.accept(*accept, *pending, local).await,
         }
     }
@@ -51,6 +55,9 @@ impl Leg {
         let trunk = peer.map_or(back, |peer| core.stack.fallback(back, via_port, peer));
         (self.trunk, self.flow) = (Some(trunk), Some(back).filter(|back| back.is_reliable()));
         let ids = core.ids.inbound(&accept.leg, &dialog);
+        if let Source::Phone(id) = pending.source {
+            self.phone = Some(Phone::new(self, id, &ids, back));
+        }
         let credentials = peer.and_then(|peer| peer.credentials.clone());
         let servers = [back.address.ip().to_canonical()].into();
         let authorizer = Authorizer::new(credentials, servers, ids.cnonce.clone());

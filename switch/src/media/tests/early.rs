@@ -111,3 +111,14 @@ fn a_callee_that_rings_may_be_silent_and_one_that_answered_may_not() {
     assert!(matches!(rig.kind(), EventKind::MediaLost { .. }));
     assert!(answered.elapsed() >= Duration::from_secs(2));
 }
+
+#[test]
+fn a_silent_peer_that_holds_us_is_not_lost() {
+    let rig = Rig::with_silence(1, Duration::from_secs(1));
+    let (leg, peer) = rig.connected("holding");
+    leg.connect(Agreed { send: false, ..peer.agreed() });
+    std::thread::sleep(Duration::from_millis(3_200));
+    assert!(rig.is_quiet());
+    leg.connect(peer.agreed());
+    assert!(matches!(rig.kind(), EventKind::MediaLost { .. }));
+}

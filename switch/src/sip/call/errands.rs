@@ -1,5 +1,5 @@
 //! Requests of ours that nothing waits for any more, but that are repeated until they are answered:
-//! the BYE of a branch that we do not talk with, a PRACK that an answer overtook.
+//! the BYE of a branch that we do not talk with, a PRACK that an answer overtook, a NOTIFY.
 
 use std::time::Instant;
 
@@ -25,6 +25,10 @@ impl Errands {
         self.0.push(Errand { method, dialog, transaction });
     }
 
+    pub(super) fn len(&self) -> usize {
+        self.0.len()
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -38,7 +42,9 @@ impl Errands {
     pub(super) fn on_response(&mut self, response: &Message) {
         let method = response.cseq_method();
         self.0.retain(|errand| {
-            errand.method != method || !errand.dialog.is_answered_by(response, method)
+            errand.method != method
+                || errand.dialog.state().local_cseq != response.cseq()
+                || !errand.dialog.is_answered_by(response, method)
         });
     }
 

@@ -74,6 +74,7 @@ pub(crate) struct Call {
     /// The last re-INVITE of ours.
     reinvite: Option<Reinvite>,
     errands: Errands,
+    transfer: Option<established::transfer::Transfer>,
     stage: Stage,
     reported: bool,
 }
@@ -173,6 +174,7 @@ impl Call {
             stage: Stage::Over,
             reported: false,
             received: None,
+            transfer: None,
         }
     }
 
@@ -181,9 +183,9 @@ impl Call {
         matches!(self.stage, Stage::Over) && self.errands.is_empty()
     }
 
-    /// Whether [`Output::Ended`] was given.
-    pub(crate) fn is_reported(&self) -> bool {
-        self.reported
+    /// Whether a request is in the established dialog.
+    pub(crate) fn owns(&self, request: &Message) -> bool {
+        self.dialog().is_some_and(|dialog| dialog.owns(request))
     }
 
     /// The answer to our INVITE or BYE would come over the connection that it left by.
@@ -221,7 +223,14 @@ impl Call {
             Method::Bye => self.on_bye_response(message, status, now, out),
             Method::Prack => self.on_prack_response(message, status, now, out),
             Method::Update => self.on_refresh_response(message, status, now, out),
-            Method::Ack | Method::Options | Method::Info | Method::Register | Method::Other => {}
+            Method::Notify if status >= 200 => self.errands.on_response(message),
+            Method::Ack
+            | Method::Refer
+            | Method::Notify
+            | Method::Options
+            | Method::Info
+            | Method::Register
+            | Method::Other => {}
         }
     }
 

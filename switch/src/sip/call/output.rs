@@ -6,6 +6,7 @@ use bytes::Bytes;
 use yunling_switch_contract::{DialogState, Termination, Transport};
 
 use crate::sdp::Agreement;
+use crate::sip::fields::ReferTo;
 use crate::sip::stack::Target;
 
 /// Where something goes.
@@ -69,6 +70,8 @@ pub(crate) enum Output {
     Changed(Agreement),
     /// A key by INFO.
     Key(char),
+    /// A phone's REFER was accepted.
+    Transfer(ReferTo),
     /// Somebody who is not the trunk asked for its password: to be counted.
     ForeignChallenge(SocketAddr),
     /// Audio ends now, the leg a little later.

@@ -47,6 +47,7 @@ impl Line {
             advertised: "10.0.0.9:5060".parse().unwrap(),
             transport,
             user_agent: "x".into(),
+            is_websocket: false,
         };
         let ids = IdSource::new(&[3; 32]);
         let invite = Invite::new(&ids, &LegId::new("CA1"), 0, &peer, ("1", "2"), local);

@@ -22,6 +22,7 @@ fn local() -> LocalParty {
         advertised: "10.0.0.9:5060".parse().unwrap(),
         transport: Transport::Udp,
         user_agent: "x".into(),
+        is_websocket: false,
     }
 }
 

@@ -45,7 +45,7 @@ const CONNECTION_COST: u32 = 10;
 /// Whom an allowance belongs to: an IPv4 address, or an IPv6 network of 64 bits, which one customer
 /// has to himself.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) enum Source {
+pub(crate) enum Source {
     V4(u32),
     V6(u64),
 }

@@ -20,7 +20,8 @@ pub(crate) enum Method {
     Info,
     Update,
     Prack,
-    /// Sent, never taken: we are nobody's registrar.
+    Refer,
+    Notify,
     Register,
     /// One that the parser knows and we do not offer.
     Other,
@@ -39,6 +40,8 @@ impl Method {
             Self::Update => "UPDATE",
             Self::Prack => "PRACK",
             Self::Register => "REGISTER",
+            Self::Refer => "REFER",
+            Self::Notify => "NOTIFY",
             Self::Other => "OTHER",
         }
     }
@@ -54,6 +57,8 @@ impl Method {
             Self::Update,
             Self::Prack,
             Self::Register,
+            Self::Refer,
+            Self::Notify,
         ];
         known
             .into_iter()

@@ -39,7 +39,9 @@ mod target;
 mod tls;
 mod verifier;
 mod watch;
+mod websockets;
 
+pub(crate) use flood::Source as FloodSource;
 pub(crate) use message::{Message, Method, Start, reason_phrase};
 #[cfg(test)]
 pub(crate) use names::Questions;
@@ -106,6 +108,8 @@ struct Listener {
 pub(crate) struct Stack {
     listeners: Arc<[Listener]>,
     streams: Arc<Streams>,
+    websockets: Mutex<websockets::WebSockets>,
+    dispatch: Arc<Dispatch>,
     resolver: Resolver,
     shunned: Mutex<Shunned>,
     /// How long connecting may take.
@@ -213,8 +217,9 @@ impl Stack {
                 datagrams.serve(Arc::clone(&flood), take, stop.clone(), vitals);
             }
         }
+        let shared = Arc::clone(&dispatch);
         let take: reader::Take =
-            Arc::new(move |message, from, local| dispatch.message(message, from, local));
+            Arc::new(move |message, from, local| shared.message(message, from, local));
         let streams = Arc::new(Streams::new(
             Tls::new(listeners.len(), ours),
             Arc::clone(&flood),
@@ -228,6 +233,8 @@ impl Stack {
         Ok(Self {
             listeners,
             streams,
+            websockets: Mutex::default(),
+            dispatch,
             resolver: Resolver::new(names::Questions::to(config.dns)),
             shunned: Mutex::default(),
             connect: config.timers.connect,
@@ -262,6 +269,9 @@ impl Stack {
 
     /// Whether bytes can be sent without making a connection first.
     pub(crate) fn is_linked(&self, target: &Target) -> bool {
+        if target.is_websocket() {
+            return self.websocket(*target).is_some();
+        }
         target.transport == Transport::Udp || self.streams.link(*target).is_some()
     }
 
@@ -288,6 +298,16 @@ impl Stack {
         self.flood.trust(networks);
     }
 
+    /// Lifts the limits for strangers from an address where a phone has authenticated.
+    pub(crate) fn vouch(&self, source: IpAddr) {
+        self.flood.vouch(source);
+    }
+
+    /// What is cancelled when the TCP or TLS connection to a target closes.
+    pub(crate) fn lost(&self, target: Target) -> Lost {
+        self.streams.link(target).filter(|_| !target.is_websocket()).map(|link| link.lost)
+    }
+
     async fn put(&self, bytes: &[u8], target: Target, over: OverWhat) -> Result<Lost, Unreachable> {
         tracing::trace!(to = %target.address, message = %String::from_utf8_lossy(bytes), "sent");
         let at = Instant::now();
@@ -296,6 +316,10 @@ impl Stack {
                 let sent = datagrams.send(bytes, target.address).await;
                 sent.map_err(|error| Unreachable::Network(target.address, error.to_string()))?;
                 (local, None)
+            }
+            None if target.is_websocket() => {
+                self.send_websocket(bytes, target)?;
+                (self.listeners[0].local, None)
             }
             None => {
                 let Link { local, lost, .. } = match over {
@@ -370,7 +394,7 @@ impl Dispatch {
                 message.path = Some(path);
                 self.watched.received(&message, path);
                 let back = Target::back(&message, from.transport, source, from.listener);
-                if (self.on_message)(message, back) == Belongs::ToACall {
+                if (self.on_message)(message, back) == Belongs::ToACall && !from.is_websocket() {
                     self.flood.vouch(source.ip());
                 }
             }

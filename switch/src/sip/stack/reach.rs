@@ -232,6 +232,7 @@ impl Stack {
             advertised,
             transport: target.transport,
             user_agent: Arc::clone(&self.user_agent),
+            is_websocket: target.is_websocket(),
         }
     }
 

@@ -35,6 +35,8 @@ const HEADROOM: usize = 1_024;
 /// Connections that one source may hold open to us, unless we deal with it: each has buffers and a
 /// task.
 const STRANGERS_LIMIT: usize = 8;
+/// The same limit for a trunk, or an office of phones behind one address.
+const KNOWN_LIMIT: usize = 2_048;
 
 /// How long things may take.
 #[derive(Debug, Clone, Copy)]
@@ -203,11 +205,12 @@ impl Streams {
                     continue;
                 }
             };
-            if !self.flood.allow_connection(peer.ip()) {
-                continue;
-            }
+            // First, so that an office that connects all at once keeps enough allowance to register.
             if self.is_full_for(peer.ip()) {
                 metrics::counter!("switch_sip_dropped_total", "why" => "connections").increment(1);
+                continue;
+            }
+            if !self.flood.allow_connection(peer.ip()) {
                 continue;
             }
             let transport = if tls.is_some() { Transport::Tls } else { Transport::Tcp };
@@ -372,12 +375,14 @@ impl Streams {
     /// Whether no more connections are taken from an address.
     fn is_full_for(&self, ip: IpAddr) -> bool {
         let links = self.links.lock();
-        if self.flood.is_known(ip) {
-            return links.len() >= LIMIT + HEADROOM;
-        }
+        let (total, per_source) = if self.flood.is_known(ip) {
+            (LIMIT + HEADROOM, KNOWN_LIMIT)
+        } else {
+            (LIMIT, STRANGERS_LIMIT)
+        };
         let source = Source::from(ip);
         let held = links.keys().filter(|(_, peer, _)| Source::from(peer.ip()) == source);
-        links.len() >= LIMIT || held.count() >= STRANGERS_LIMIT
+        links.len() >= total || held.take(per_source).count() == per_source
     }
 
     /// Forgets this connection, not a newer one to the same target.

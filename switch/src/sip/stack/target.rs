@@ -18,6 +18,13 @@ pub(crate) struct Target {
 }
 
 impl Target {
+    /// WebSockets are numbered from here in [`Target::listener`]. Their transport is TCP.
+    pub(super) const FIRST_WEBSOCKET: usize = usize::MAX / 2;
+
+    pub(crate) fn is_websocket(&self) -> bool {
+        self.listener >= Self::FIRST_WEBSOCKET
+    }
+
     /// Whether the transport delivers by itself: nothing is ever sent twice on it.
     pub(crate) fn is_reliable(&self) -> bool {
         self.transport.is_reliable()

@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
-use yunling_switch_contract::{Accept, Incoming, SipTrace, Source};
 use yunling_switch_contract::{
-    Codec, Command, Credentials, Dial, DialogState, Engine, Event, EventKind, EventSink, HangUpWhy,
-    LegId, Owner, Peer, Play, PlayId, PlayItem, PlayMode, Prompt, Transport, TrunkEvent,
+    Accept, Binding, Codec, Command, Credentials, Dial, DialogState, Engine, Event, EventKind,
+    EventSink, HangUpWhy, Incoming, LegId, Owner, Peer, PhoneId, Play, PlayId, PlayItem, PlayMode,
+    Prompt, SipTrace, Source, Transport, TrunkEvent,
 };
 
 /// How long a test waits for something that must come.
@@ -23,12 +23,30 @@ pub(crate) struct Events {
     lines: Mutex<Vec<(String, Event)>>,
     pub trunks: Mutex<Vec<TrunkEvent>>,
     came: Notify,
+    /// The last reported bindings, of any phone.
+    pub bindings: Mutex<Vec<Binding>>,
     pub incoming: Mutex<Vec<Incoming>>,
     pub trace: Mutex<Vec<SipTrace>>,
     panic_at: Mutex<Option<&'static str>>,
 }
 
 impl EventSink for Events {
+    fn is_account(&self, account: &str) -> bool {
+        account == "Acme"
+    }
+
+    fn phone_passwords(&self, phone: &PhoneId) -> Vec<String> {
+        if self.is_account(&phone.account) {
+            vec!["other".into(), "secret".into()]
+        } else {
+            Vec::new()
+        }
+    }
+
+    fn bindings(&self, _phone: &PhoneId, bindings: Vec<Binding>) {
+        *self.bindings.lock() = bindings;
+    }
+
     fn incoming(&self, call: Incoming) -> bool {
         self.incoming.lock().push(call);
         true

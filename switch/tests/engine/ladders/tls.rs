@@ -248,6 +248,10 @@ async fn a_socket_for_tls_is_listened_on() {
         UserAgent::over(StreamOwned::new(client, stream), unused_address())
     };
     super::inbound::complete_call(&rig, connect()).await;
+    let mut phone = connect();
+    phone.register("1001@Acme", "secret", "", 200);
+    super::sip_phones::dial(&rig, None);
+    assert!(phone.recv("INVITE").contains("SIP/2.0/TLS"));
 }
 
 #[tokio::test(flavor = "multi_thread")]

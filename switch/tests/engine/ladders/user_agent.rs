@@ -2,6 +2,7 @@
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpStream, UdpSocket};
+use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU32, Ordering};
 
 use super::hand::{Hand, PATIENCE};
@@ -137,6 +138,14 @@ impl UserAgent {
         self.write(&Hand::new().response(request, line, sdp).replacen("\r\n\r\n", &length, 1));
     }
 
+    /// Answers an INVITE and joins its dialog.
+    pub(crate) fn pick_up(&mut self, invite: &str, sdp: &str) {
+        self.respond(invite, "200 OK", sdp);
+        self.recv("ACK");
+        self.from = format!("{};tag=hand", header(invite, "To"));
+        (self.to, self.call_id) = (header(invite, "From").into(), header(invite, "Call-ID").into());
+    }
+
     /// Answers the next request of this method with 200.
     #[track_caller]
     pub(crate) fn confirm(&mut self, method: &str) -> String {
@@ -148,7 +157,8 @@ impl UserAgent {
 
 /// An address where nothing listens, like a private one behind a NAT.
 pub(crate) fn unused_address() -> SocketAddr {
-    ([127, 0, 0, 1], super::carrier::free_port()).into()
+    static PORT: LazyLock<u16> = LazyLock::new(super::carrier::free_port);
+    ([127, 0, 0, 1], *PORT).into()
 }
 
 #[track_caller]

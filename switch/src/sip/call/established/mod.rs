@@ -4,3 +4,4 @@ pub(super) mod leaving;
 pub(super) mod refreshing;
 pub(super) mod requests;
 pub(super) mod session_timer;
+pub(super) mod transfer;

@@ -14,7 +14,6 @@ use crate::sip::authorizer::Tries;
 use crate::sip::call::{
     Call, Hop, MOST_RAISES, Message, Output, Purpose, SentAck, Stage, Talking, termination_of,
 };
-use crate::sip::compose::ALLOW;
 use crate::sip::fields::reason::TIMER_EXPIRY;
 use crate::sip::fields::session_expires::delta_seconds;
 use crate::sip::stack::Method;
@@ -147,7 +146,7 @@ impl Call {
         let mut request = dialog
             .next_request(method, &authorization)
             .header("Contact", self.invite.local.contact(&self.invite.user))
-            .header("Allow", ALLOW)
+            .header("Allow", self.invite.allow())
             .maybe("Supported", self.invite.supported());
         for (name, value) in terms.headers_of_refresh(clock) {
             request = request.header(name, value);

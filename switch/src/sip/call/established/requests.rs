@@ -10,7 +10,7 @@ use crate::sdp::{Unusable, take_answer, take_offer};
 use crate::sip::call::{
     Call, Confirming, Hop, Message, Output, PeerSide, Purpose, SentReply, Stage, Talking, shortened,
 };
-use crate::sip::compose::{ALLOW, Composer};
+use crate::sip::compose::Composer;
 use crate::sip::dialog::Dialog;
 use crate::sip::fields::reason::TIMER_EXPIRY;
 use crate::sip::fields::{Reason, dtmf, options};
@@ -180,14 +180,20 @@ impl Call {
             Method::Invite | Method::Update => self.on_offer(request, method, back, now, out),
             Method::Info => self.on_info(request, back, out),
             Method::Options => {
-                let ok = self.response(request, 200, "OK").header("Allow", ALLOW);
+                let ok = self.response(request, 200, "OK").header("Allow", self.invite.allow());
                 self.reply(request, ok.header("Accept", "application/sdp").bare(), back, out);
             }
             // No provisional response is unacknowledged after the answer (RFC 3262 §3).
             Method::Prack => self.no_such_call(request, method, back, out),
-            Method::Ack | Method::Cancel | Method::Register | Method::Other => {
+            Method::Refer if self.invite.is_phone => self.on_refer(request, back, now, out),
+            Method::Ack
+            | Method::Cancel
+            | Method::Refer
+            | Method::Notify
+            | Method::Register
+            | Method::Other => {
                 let refusal = self.response(request, 405, "Method Not Allowed");
-                self.reply(request, refusal.header("Allow", ALLOW).bare(), back, out);
+                self.reply(request, refusal.header("Allow", self.invite.allow()).bare(), back, out);
             }
         }
     }
@@ -330,7 +336,7 @@ impl Call {
     pub(in crate::sip::call) fn with_contact(&self, message: Composer) -> Composer {
         message
             .header("Contact", self.invite.local.contact(&self.invite.user))
-            .header("Allow", ALLOW)
+            .header("Allow", self.invite.allow())
             .maybe("Supported", self.invite.supported())
     }
 

@@ -1,0 +1,163 @@
+//! Digest authentication of phones (RFC 3261 §22). Pure: time is an argument.
+//!
+//! A nonce is signed for one phone and address, so a challenge stores nothing, and a forged source
+//! address cannot use up a phone's attempts.
+
+use std::collections::{BTreeMap, HashMap};
+use std::hash::{BuildHasher as _, RandomState};
+use std::net::IpAddr;
+use std::time::{Duration, Instant};
+
+use aws_lc_rs::constant_time::verify_slices_are_equal;
+use aws_lc_rs::hmac;
+use yunling_switch_contract::PhoneId;
+
+use super::Identity;
+use crate::sip::call::Status;
+use crate::sip::digest::Authorization;
+use crate::sip::stack::{FloodSource, Message, Target};
+
+const NONCE_LIFE: Duration = Duration::from_secs(300);
+/// How long an identical request counts as a retransmission.
+const RETRANSMISSION: Duration = Duration::from_secs(32);
+/// Used nonces that are kept for one phone. Older ones are stale.
+const MAX_NONCES: usize = 32;
+/// Wrong passwords that one address may send at once for one phone.
+const FAILURE_BURST: u32 = 10;
+/// After the burst, it has one attempt in this interval.
+const FAILURE_INTERVAL: Duration = Duration::from_secs(10);
+/// Throttled pairs of address and phone.
+const MAX_THROTTLED: usize = 65_536;
+
+pub(crate) struct Authenticator {
+    key: hmac::Key,
+    hasher: RandomState,
+    sha256: bool,
+    started: Instant,
+    /// The last nonce's stamp: microseconds since the start, made unique.
+    stamp: u64,
+    used: HashMap<PhoneId, BTreeMap<u64, LastUse>>,
+    /// When the failures of an address and phone are forgotten.
+    failures: HashMap<u64, Instant>,
+}
+
+struct LastUse {
+    count: u32,
+    request_hash: u64,
+    at: Instant,
+}
+
+impl Authenticator {
+    pub(crate) fn new(secret: &[u8; 32], sha256: bool, now: Instant) -> Self {
+        Self {
+            key: hmac::Key::new(hmac::HMAC_SHA256, secret),
+            hasher: RandomState::new(),
+            sha256,
+            started: now,
+            stamp: 0,
+            used: HashMap::new(),
+            failures: HashMap::new(),
+        }
+    }
+
+    /// Fails with 401, or with the same 403 for an unknown phone, a wrong password and throttling.
+    pub(crate) fn check(
+        &mut self,
+        request: &Message,
+        identity: &Identity,
+        source: Target,
+        passwords: &[String],
+        now: Instant,
+    ) -> Result<(), Status> {
+        let (phone, ip) = (&identity.phone, source.address.ip());
+        let mut answers = request.headers("Authorization").filter_map(Authorization::parse);
+        let Some(answer) =
+            answers.find(|answer| answer.is_for(&identity.realm, self.uses_sha256(source)))
+        else {
+            return Err(self.challenge(identity, source, false, now));
+        };
+        let Some(stamp) = self.valid_stamp(answer.nonce(), phone, ip, now) else {
+            return Err(self.challenge(identity, source, true, now));
+        };
+        let key = self.hasher.hash_one((phone, FloodSource::from(ip), source.is_websocket()));
+        let forgotten_at =
+            self.failures.get(&key).map_or(now, |at| now.max(*at)) + FAILURE_INTERVAL;
+        if forgotten_at > now + FAILURE_INTERVAL * FAILURE_BURST {
+            return Err(Status::new(403));
+        }
+        let proves = |password: &str| answer.proves(request.cseq_method().as_str(), password);
+        if passwords.is_empty() {
+            // An unknown phone takes about as long as a known one.
+            std::hint::black_box(proves(""));
+        }
+        if !passwords.iter().any(|password| proves(password))
+            || !identity.is_named(&answer.username)
+        {
+            if self.failures.len() < MAX_THROTTLED || self.failures.contains_key(&key) {
+                self.failures.insert(key, forgotten_at);
+            }
+            return Err(Status::new(403));
+        }
+        let request_hash = self.hasher.hash_one((source.address, request.written(|_| None)));
+        if self.is_replay(
+            phone,
+            stamp,
+            LastUse { count: answer.nonce_count, request_hash, at: now },
+        ) {
+            return Err(self.challenge(identity, source, true, now));
+        }
+        Ok(())
+    }
+
+    /// Forgets expired nonces and failures.
+    pub(crate) fn sweep(&mut self, now: Instant) {
+        self.failures.retain(|_, at| *at > now);
+        self.used.retain(|_, used| used.values().any(|last| now <= last.at + NONCE_LIFE * 2));
+    }
+
+    /// Records the use of a nonce.
+    fn is_replay(&mut self, phone: &PhoneId, stamp: u64, this: LastUse) -> bool {
+        let used = self.used.entry(phone.clone()).or_default();
+        if let Some(last) = used.get(&stamp).filter(|last| this.count <= last.count) {
+            return this.request_hash != last.request_hash || this.at >= last.at + RETRANSMISSION;
+        }
+        used.insert(stamp, this);
+        used.len() > MAX_NONCES && used.pop_first().is_some_and(|(oldest, _)| oldest == stamp)
+    }
+
+    /// JsSIP only implements MD5.
+    fn uses_sha256(&self, source: Target) -> bool {
+        self.sha256 && !source.is_websocket()
+    }
+
+    fn challenge(
+        &mut self,
+        identity: &Identity,
+        source: Target,
+        is_stale: bool,
+        now: Instant,
+    ) -> Status {
+        let elapsed = u64::try_from(now.duration_since(self.started).as_micros()).unwrap_or(0);
+        self.stamp = elapsed.max(self.stamp + 1);
+        let nonce = self.nonce(self.stamp, &identity.phone, source.address.ip());
+        let algorithm = if self.uses_sha256(source) { "SHA-256" } else { "MD5" };
+        let (realm, stale) = (&identity.realm, if is_stale { ", stale=true" } else { "" });
+        let scope = format!("realm=\"{realm}\", nonce=\"{nonce}\"");
+        Status::new(401).with(
+            "WWW-Authenticate",
+            format!("Digest {scope}, algorithm={algorithm}, qop=\"auth\"{stale}"),
+        )
+    }
+
+    fn nonce(&self, stamp: u64, phone: &PhoneId, ip: IpAddr) -> String {
+        let signed = format!("{stamp} {} {} {ip}", phone.account, phone.user);
+        let signature = hmac::sign(&self.key, signed.as_bytes());
+        format!("{stamp:016x}{}", hex::encode(&signature.as_ref()[..16]))
+    }
+
+    fn valid_stamp(&self, nonce: &str, phone: &PhoneId, ip: IpAddr, now: Instant) -> Option<u64> {
+        let stamp = u64::from_str_radix(nonce.get(..16)?, 16).ok()?;
+        verify_slices_are_equal(nonce.as_bytes(), self.nonce(stamp, phone, ip).as_bytes()).ok()?;
+        (now < self.started + Duration::from_micros(stamp) + NONCE_LIFE).then_some(stamp)
+    }
+}

@@ -1,0 +1,215 @@
+//! The registered contacts of one phone (RFC 3261 §10.3). Pure: time is an argument.
+
+use std::time::{Duration, Instant};
+
+use yunling_switch_contract::Binding;
+
+use crate::sip::call::Status;
+use crate::sip::fields::session_expires::delta_seconds;
+use crate::sip::fields::{self, NameAddr, UriParts};
+use crate::sip::stack::{Message, Target};
+
+const MIN_EXPIRES_S: u32 = 60;
+const MAX_EXPIRES_S: u32 = 3_600;
+/// SIP phones of one agent, and separately its pages. A further one replaces the oldest.
+const MAX_CONTACTS: usize = 16;
+const MAX_URI_BYTES: usize = 512;
+/// Many NATs forget a UDP mapping after 30 s.
+const NAT_KEEP_ALIVE_S: u32 = 25;
+/// Well within the time after which we close an idle connection.
+const STREAM_KEEP_ALIVE_S: u32 = 240;
+
+/// One binding.
+#[derive(Debug, Clone)]
+pub(crate) struct Contact {
+    pub uri: String,
+    /// Where requests go, whatever the URI says.
+    pub flow: Target,
+    pub page: Option<String>,
+    user_agent: String,
+    /// Call-ID and CSeq of its last REGISTER.
+    registration: (String, u32),
+    expires_at: Instant,
+    kept_alive_at: Instant,
+}
+
+impl Contact {
+    fn keep_alive_s(&self) -> Option<u32> {
+        let (source, is_stream) = (self.flow.address, self.flow.is_reliable());
+        let is_direct = UriParts::parse(&self.uri).is_some_and(|uri| {
+            uri.host.parse() == Ok(source.ip().to_canonical())
+                && (is_stream || uri.port.unwrap_or(5060) == source.port())
+        });
+        match (self.flow.is_websocket(), is_direct) {
+            (true, _) => None,
+            (false, true) => is_stream.then_some(STREAM_KEEP_ALIVE_S),
+            (false, false) => Some(NAT_KEEP_ALIVE_S),
+        }
+    }
+}
+
+/// Oldest first. A refresh keeps a contact's place, so calls do not alternate between two phones.
+#[derive(Debug)]
+pub(crate) struct Bindings {
+    contacts: Vec<Contact>,
+    second: Duration,
+}
+
+impl Bindings {
+    pub(crate) fn new(second: Duration) -> Self {
+        Self { contacts: Vec::new(), second }
+    }
+
+    pub(super) fn contacts(&self) -> &[Contact] {
+        &self.contacts
+    }
+
+    /// Applies an authenticated REGISTER completely or not at all, and returns the response.
+    pub(crate) fn register(
+        &mut self,
+        request: &Message,
+        flow: Target,
+        page: Option<&str>,
+        now: Instant,
+    ) -> Result<Status, Status> {
+        let is_newer = |contact: &Contact| {
+            contact.registration.0 == request.call_id() && contact.registration.1 > request.cseq()
+        };
+        if self.contacts.iter().any(is_newer) {
+            return Err(Status::new(500).because("CSeq is out of order"));
+        }
+        for (uri, expires_s) in requested(request)? {
+            if expires_s == 0 {
+                self.contacts
+                    .retain(|old| old.page.as_deref() != page || (uri != "*" && old.uri != uri));
+                continue;
+            }
+            let user_agent = request.header("User-Agent").unwrap_or_default();
+            self.insert(Contact {
+                uri: uri.to_owned(),
+                flow,
+                page: page.map(str::to_owned),
+                user_agent: user_agent.chars().filter(|c| !c.is_control()).take(128).collect(),
+                registration: (request.call_id().to_owned(), request.cseq()),
+                expires_at: now + self.second * expires_s,
+                kept_alive_at: now,
+            });
+        }
+        let listed =
+            self.report(now).into_iter().rev().filter(|binding| binding.page.as_deref() == page);
+        Ok(listed.fold(Status::new(200), |ok, binding| {
+            ok.with("Contact", format_args!("<{}>;expires={}", binding.contact, binding.expires_s))
+        }))
+    }
+
+    /// Adds a binding of an earlier process as the oldest, unless the phone has registered it again.
+    pub(super) fn restore(&mut self, binding: Binding, flow: Target, now: Instant) {
+        let is_known =
+            self.contacts.iter().any(|old| old.uri == binding.contact || old.flow == flow);
+        if is_known || binding.expires_s == 0 || self.contacts.len() >= MAX_CONTACTS {
+            return;
+        }
+        self.contacts.insert(
+            0,
+            Contact {
+                uri: binding.contact,
+                flow,
+                page: None,
+                user_agent: binding.user_agent,
+                registration: (String::new(), 0),
+                expires_at: now + self.second * binding.expires_s.min(MAX_EXPIRES_S),
+                // The NAT mapping has aged during the restart.
+                kept_alive_at: now.checked_sub(self.second * NAT_KEEP_ALIVE_S).unwrap_or(now),
+            },
+        );
+    }
+
+    fn insert(&mut self, new: Contact) {
+        let is_same = |old: &Contact| {
+            old.page == new.page
+                && (new.page.is_some() || old.uri == new.uri || old.flow == new.flow)
+        };
+        let refreshed = self
+            .contacts
+            .iter()
+            .position(|old| is_same(old) && old.registration.0 == new.registration.0);
+        self.contacts.retain(|old| !is_same(old));
+        let is_same_kind = |old: &Contact| old.page.is_some() == new.page.is_some();
+        if self.contacts.iter().filter(|old| is_same_kind(old)).count() >= MAX_CONTACTS
+            && let Some(oldest) = self.contacts.iter().position(is_same_kind)
+        {
+            self.contacts.remove(oldest);
+        }
+        self.contacts.insert(refreshed.unwrap_or(usize::MAX).min(self.contacts.len()), new);
+    }
+
+    /// Removes contacts that expired or lost their connection. Returns whether there were any.
+    pub(super) fn prune(&mut self, is_open: impl Fn(&Target) -> bool, now: Instant) -> bool {
+        let before = self.contacts.len();
+        self.contacts.retain(|contact| now < contact.expires_at && is_open(&contact.flow));
+        self.contacts.len() < before
+    }
+
+    /// Adds the contacts that need a keep-alive now to `due`.
+    pub(super) fn take_keep_alives(&mut self, due: &mut Vec<Contact>, now: Instant) {
+        for contact in &mut self.contacts {
+            if contact
+                .keep_alive_s()
+                .is_some_and(|every| now >= contact.kept_alive_at + self.second * every)
+            {
+                contact.kept_alive_at = now;
+                due.push(contact.clone());
+            }
+        }
+    }
+
+    pub(crate) fn report(&self, now: Instant) -> Vec<Binding> {
+        let binding = |contact: &Contact| {
+            let flow = contact.flow;
+            Binding {
+                contact: contact.uri.clone(),
+                source: flow.address,
+                transport: if flow.is_websocket() { "ws" } else { flow.transport.as_str() }
+                    .to_owned(),
+                page: contact.page.clone(),
+                user_agent: contact.user_agent.clone(),
+                expires_s: contact
+                    .expires_at
+                    .duration_since(now)
+                    .div_duration_f64(self.second)
+                    .ceil() as u32,
+            }
+        };
+        self.contacts.iter().map(binding).collect()
+    }
+}
+
+/// The Contact URIs of a REGISTER, each with the seconds that it is granted.
+fn requested(request: &Message) -> Result<Vec<(&str, u32)>, Status> {
+    let invalid = |cause| Status::new(400).because(cause);
+    let entries: Vec<&str> = request.headers("Contact").flat_map(fields::list).collect();
+    if entries.len() > MAX_CONTACTS {
+        return Err(invalid("Contact has too many entries"));
+    }
+    let mut contacts = Vec::new();
+    for entry in &entries {
+        let contact = NameAddr::parse(entry).ok_or_else(|| invalid("Contact has no URI"))?;
+        let expires = contact.param("expires").or(request.header("Expires"));
+        let (uri, expires_s) =
+            (contact.uri, expires.and_then(delta_seconds).unwrap_or(MAX_EXPIRES_S));
+        if uri == "*" {
+            if expires_s > 0 || entries.len() > 1 {
+                return Err(invalid("Contact * must be alone and have Expires 0"));
+            }
+        } else if uri.len() > MAX_URI_BYTES
+            || UriParts::parse(&uri.replacen("sips:", "sip:", 1)).is_none()
+        {
+            return Err(invalid("Contact must be a SIP URI of at most 512 bytes"));
+        }
+        if (1..MIN_EXPIRES_S).contains(&expires_s) {
+            return Err(Status::new(423).with("Min-Expires", MIN_EXPIRES_S));
+        }
+        contacts.push((uri, expires_s.min(MAX_EXPIRES_S)));
+    }
+    Ok(contacts)
+}

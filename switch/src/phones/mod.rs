@@ -1,0 +1,171 @@
+//! The registrar for agents' phones.
+
+mod authenticator;
+mod bindings;
+mod identity;
+#[cfg(test)]
+mod tests;
+mod websocket;
+
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use bytes::Bytes;
+use parking_lot::Mutex;
+use yunling_switch_contract::{Binding, EventSink, PhoneId};
+
+use crate::random;
+use crate::sip::call::Status;
+use crate::sip::compose::Composer;
+use crate::sip::fields::options;
+use crate::sip::stack::{Message, Method, Stack, Target};
+use crate::supervision::Vitals;
+pub(crate) use authenticator::Authenticator;
+pub(crate) use bindings::{Bindings, Contact};
+pub(crate) use identity::Identity;
+
+/// The start of a keep-alive's Call-ID.
+pub(crate) const KEEP_ALIVE: &str = "keep-alive-";
+
+pub(crate) struct Registrar {
+    stack: Arc<Stack>,
+    sink: Arc<dyn EventSink>,
+    second: Duration,
+    authenticator: Mutex<Authenticator>,
+    /// Changes are reported under this lock, which keeps them in order.
+    phones: Mutex<HashMap<PhoneId, Bindings>>,
+}
+
+impl Registrar {
+    /// Starts the task that expires bindings and sends keep-alives until the sockets close.
+    pub(crate) fn start(
+        stack: Arc<Stack>,
+        sink: Arc<dyn EventSink>,
+        sha256: bool,
+        second: Duration,
+        vitals: &Vitals,
+    ) -> Arc<Self> {
+        let authenticator =
+            Mutex::new(Authenticator::new(&random::bytes(), sha256, Instant::now()));
+        let registrar =
+            Arc::new(Self { stack, sink, second, authenticator, phones: Mutex::default() });
+        let shared = Arc::clone(&registrar);
+        vitals.keep_up("expiry of phone registrations", move || {
+            let registrar = Arc::clone(&shared);
+            async move {
+                while registrar.stack.while_open(tokio::time::sleep(second)).await.is_some() {
+                    registrar.sweep(Instant::now());
+                }
+                Ok(())
+            }
+        });
+        registrar
+    }
+
+    /// Checks that a request comes from the phone that it names.
+    pub(crate) fn authenticate(
+        &self,
+        request: &Message,
+        identity: &Identity,
+        source: Target,
+    ) -> Result<(), Status> {
+        let passwords = self.sink.phone_passwords(&identity.phone);
+        let checked =
+            self.authenticator.lock().check(request, identity, source, &passwords, Instant::now());
+        match &checked {
+            Ok(()) if !source.is_websocket() => self.stack.vouch(source.address.ip()),
+            Err(Status { code: 403, .. }) => {
+                tracing::debug!(phone = ?identity.phone, from = %source.address, "wrong password");
+            }
+            Ok(()) | Err(_) => {}
+        }
+        checked
+    }
+
+    /// Handles a REGISTER and returns its response.
+    pub(crate) fn register(
+        &self,
+        request: &Message,
+        identity: &Identity,
+        source: Target,
+    ) -> Result<Status, Status> {
+        let (phone, socket) = (&identity.phone, self.stack.websocket(source));
+        if source.is_websocket() && socket.as_ref().is_none_or(|socket| socket.phone != *phone) {
+            return Err(Status::new(403));
+        }
+        self.authenticate(request, identity, source)?;
+        if request.uri_of("To").and_then(Identity::parse).is_none_or(|to| to.phone != *phone) {
+            return Err(Status::new(403).because("To and From must name the same phone"));
+        }
+        if let Some(unknown) = options::unknown(request.headers("Require"), &[]) {
+            return Err(Status::new(420).with("Unsupported", unknown));
+        }
+        let page = socket.as_ref().map(|socket| socket.page.as_str());
+        let (mut phones, now) = (self.phones.lock(), Instant::now());
+        let bindings = phones.entry(phone.clone()).or_insert_with(|| Bindings::new(self.second));
+        let ok = bindings.register(request, source, page, now)?;
+        self.sink.bindings(phone, bindings.report(now));
+        Ok(ok)
+    }
+
+    pub(crate) fn restore(&self, phone: &PhoneId, stored: Vec<Binding>) {
+        let (mut phones, now) = (self.phones.lock(), Instant::now());
+        let bindings = phones.entry(phone.clone()).or_insert_with(|| Bindings::new(self.second));
+        for binding in stored.into_iter().rev().filter(|binding| binding.page.is_none()) {
+            // Also for TCP and TLS, because a whole office reconnects at once after a restart.
+            self.stack.vouch(binding.source.ip());
+            if let Some(flow) =
+                self.stack.udp_target(binding.source).filter(|_| binding.transport == "udp")
+            {
+                bindings.restore(binding, flow, now);
+            }
+        }
+        self.sink.bindings(phone, bindings.report(now));
+    }
+
+    /// The newest reachable contact of a phone that passes the filter.
+    pub(crate) fn find(
+        &self,
+        phone: &PhoneId,
+        filter: impl Fn(&Contact) -> bool,
+    ) -> Option<Contact> {
+        let phones = self.phones.lock();
+        let mut contacts = phones.get(phone)?.contacts().iter();
+        contacts.rfind(|contact| filter(contact) && self.stack.is_linked(&contact.flow)).cloned()
+    }
+
+    fn prune(&self, phone: &PhoneId, bindings: &mut Bindings, now: Instant) {
+        if bindings.prune(|flow| self.stack.is_linked(flow), now) {
+            self.sink.bindings(phone, bindings.report(now));
+        }
+    }
+
+    fn sweep(&self, now: Instant) {
+        self.authenticator.lock().sweep(now);
+        let mut due = Vec::new();
+        self.phones.lock().retain(|phone, bindings| {
+            self.prune(phone, bindings, now);
+            bindings.take_keep_alives(&mut due, now);
+            !bindings.contacts().is_empty()
+        });
+        for contact in due {
+            let (stack, request) = (Arc::clone(&self.stack), self.keep_alive(&contact));
+            // At most one task for each contact: a write times out before the next one is due.
+            tokio::spawn(async move { stack.send_back(&request, contact.flow).await });
+        }
+    }
+
+    /// An OPTIONS, because some NATs only keep a mapping for outgoing traffic such as its response.
+    fn keep_alive(&self, contact: &Contact) -> Bytes {
+        let (local, id) = (self.stack.party_for(&contact.flow), hex::encode(random::bytes::<8>()));
+        Composer::request(Method::Options, &contact.uri)
+            .header("Via", local.via(&format!("z9hG4bK{id}")))
+            .header("Max-Forwards", 70)
+            .header("From", format_args!("<sip:ping@{}>;tag={id}", local.advertised))
+            .header("To", format_args!("<{}>", contact.uri))
+            .header("Call-ID", format_args!("{KEEP_ALIVE}{id}"))
+            .header("CSeq", "1 OPTIONS")
+            .bare()
+    }
+}

@@ -1,0 +1,165 @@
+//! Calls with SIP phones.
+
+use std::net::UdpSocket;
+
+use yunling_switch_contract::{
+    Command, DialPhone, HangUpWhy, LegId, Orphan, Owner, PhoneId, Source,
+};
+
+use super::hand::{PATIENCE, SDP};
+use super::inbound::carrier;
+use super::rig::Rig;
+use super::user_agent::{UserAgent, header, unused_address};
+
+pub(crate) fn phone_id() -> PhoneId {
+    PhoneId { account: "Acme".into(), user: "1001".into() }
+}
+
+pub(crate) fn dial(rig: &Rig, page: Option<&str>) {
+    rig.send(Command::DialPhone(Box::new(DialPhone {
+        leg: rig.leg.clone(),
+        owner: Owner(7),
+        phone: phone_id(),
+        page: page.map(str::to_owned),
+        from: String::new(),
+        auto_answer: true,
+    })));
+}
+
+/// Calls a phone whose Via and Contact are unreachable.
+async fn ringing() -> (Rig, UserAgent, String) {
+    let rig = Rig::start().await;
+    let mut phone = UserAgent::udp(&rig, "127.0.0.1");
+    phone.address = unused_address();
+    phone.register("1001@Acme", "secret", "", 200);
+    dial(&rig, None);
+    let invite = phone.recv("INVITE");
+    (rig, phone, invite)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_call_answered_elsewhere_is_not_missed() {
+    let (rig, mut phone, invite) = ringing().await;
+    assert!(header(&invite, "Call-Info").ends_with(";answer-after=0"));
+    phone.respond(&invite, "180 Ringing", "");
+    rig.hang_up(HangUpWhy::AnsweredElsewhere);
+    assert!(header(&phone.recv("CANCEL"), "Reason").starts_with("SIP;cause=200"));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn media_latches_and_carries_our_digits() {
+    let (rig, mut phone, invite) = ringing().await;
+    let sdp = SDP
+        .replace("127.0.0.1", "127.0.0.9")
+        .replace("AVP 8", "AVP 8 96\r\na=rtpmap:96 telephone-event/8000");
+    phone.pick_up(&invite, &sdp);
+    rig.until("Answered").await;
+    let port: u16 =
+        invite.split("m=audio ").nth(1).unwrap().split(' ').next().unwrap().parse().unwrap();
+    let rtp = UdpSocket::bind("127.0.0.1:0").unwrap();
+    rtp.set_read_timeout(Some(PATIENCE)).unwrap();
+    rtp.send_to(&[0x80, 8, 0, 1, 0, 0, 0, 0, 0, 0, 0, 7, 0xD5], ("127.0.0.1", port)).unwrap();
+    let (mut packet, mut events) = ([0; 200], Vec::new());
+    rtp.recv(&mut packet).unwrap();
+    rig.send(Command::SendDtmf { leg: rig.leg.clone(), digits: "11#".into() });
+    for _ in 0..1_000 {
+        rtp.recv(&mut packet).unwrap();
+        if packet[1] & 0x7F == 96 {
+            events.push((packet[4..8].to_vec(), packet[12]));
+        }
+        events.dedup();
+        if events.len() == 3 {
+            break;
+        }
+    }
+    assert_eq!(events.iter().map(|event| event.1).collect::<Vec<_>>(), [1, 1, 11]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn every_form_of_hold_is_reported() {
+    let (rig, mut phone, invite) = ringing().await;
+    phone.pick_up(&invite, SDP);
+    let holds = [
+        format!("{SDP}a=sendonly\r\n"),
+        format!("{SDP}a=inactive\r\n"),
+        SDP.replace("127.0.0.1", "0.0.0.0"),
+    ];
+    for (cseq, sdp) in (1..).zip(holds.iter().flat_map(|hold| [hold, hold, SDP])) {
+        phone.send("INVITE", cseq, "", sdp);
+        phone.expect(200, &format!("{cseq} INVITE"));
+        phone.send("ACK", cseq, "", "");
+    }
+    rig.until_count("Resumed", 3).await;
+    assert_eq!(rig.lines()[1..], ["Held", "Resumed"].repeat(3));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn transfers_are_reported_and_their_results_notified() {
+    let (mut rig, mut phone, invite) = ringing().await;
+    phone.pick_up(&invite, SDP);
+    let first = std::mem::replace(&mut rig.leg, LegId::new("CA2"));
+    let mut line = UserAgent::tcp(&rig);
+    line.identify("1001@Acme");
+    line.authenticate("INVITE", "secret", "", SDP);
+    let consultation = rig.incoming();
+    rig.accept(&consultation);
+    rig.answer();
+    line.expect(200, "2 INVITE");
+    rig.leg = first;
+    let replaces = |tag: &str| {
+        format!("Refer-To: <sip:1003@Acme?Replaces={}%3Bto-tag%3D{tag}>\r\n", line.call_id)
+    };
+    let notified = |phone: &mut UserAgent, status: &str| {
+        while !phone.confirm("NOTIFY").contains(&format!("\r\n\r\nSIP/2.0 {status}")) {}
+    };
+
+    phone.send("REFER", 1, "Refer-To: <sip:1002@Acme>\r\n", "");
+    phone.expect(202, "1 REFER");
+    notified(&mut phone, "100");
+    rig.until("Transfer 1002 None").await;
+    rig.send(Command::TransferResult { leg: rig.leg.clone(), code: 486 });
+    notified(&mut phone, "486");
+    phone.send("REFER", 2, &replaces("unknown"), "");
+    notified(&mut phone, "481");
+    phone.send("REFER", 3, &replaces(&consultation.dialog.local_tag), "");
+    rig.until("Transfer 1003 Some(CA2)").await;
+    rig.send(Command::TransferResult { leg: rig.leg.clone(), code: 200 });
+    rig.hang_up(HangUpWhy::Normal);
+    notified(&mut phone, "200");
+    phone.confirm("BYE");
+    assert_eq!(rig.count("Transfer").0, 2);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn phones_and_carriers_are_told_apart_at_a_trunks_address() {
+    let rig = Rig::start().await;
+    let mut agent = carrier(&rig);
+    for address in ["1001@Acme", "1001.Acme@127.0.0.1"] {
+        agent.identify(address);
+        agent.authenticate("INVITE", "wrong", "", SDP);
+        agent.expect(403, "2 INVITE");
+        agent.new_call();
+        agent.authenticate("INVITE", "secret", "", SDP);
+        assert_eq!(rig.incoming().source, Source::Phone(phone_id()));
+    }
+    agent.identify("13800138000@sbc01");
+    agent.send("INVITE", 1, "", SDP);
+    let call = rig.incoming();
+    assert_eq!(call.source, Source::Trunks(vec!["a".into()]));
+    rig.accept(&call);
+    rig.answer();
+    agent.expect(200, "1 INVITE");
+    agent.send("REFER", 2, "Refer-To: <sip:1002@Acme>\r\n", "");
+    agent.expect(405, "2 REFER");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_orphan_gets_its_bye_behind_a_nat() {
+    let (rig, mut phone, invite) = ringing().await;
+    phone.pick_up(&invite, SDP);
+    rig.until("Answered").await;
+    let orphan = Box::new(Orphan::Phone { dialog: rig.dialog() });
+    rig.send(Command::Reap { leg: LegId::new("CA2"), owner: Owner(7), orphan });
+    phone.confirm("BYE");
+    rig.until("Reaped Ended").await;
+}
