@@ -138,6 +138,34 @@ fn any_document_is_read_or_refused() {
 }
 
 #[test]
+fn any_flow_scenario_is_run_or_refused() {
+    let examples = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/flows");
+    let tenants = documents::load_without_secrets(&[examples.join("hotline.yaml")]).unwrap();
+    let target = Target {
+        name: "flow_scenarios",
+        run_by: "test -p yunling-app --lib fuzzing",
+        seeds: vec![std::fs::read(examples.join("scenarios.yaml")).unwrap(), bomb().into()],
+        words: &[
+            "{ keys: \"1#\" }, ",
+            "{ timeout: true }, ",
+            "{ fail: late }, ",
+            "{ reply: {} }, ",
+        ],
+        longest: 8_192,
+        limits: LIMITS,
+    };
+    target.run(|input| {
+        match crate::ivr::scenarios::run("s.yaml", &String::from_utf8_lossy(input), &tenants) {
+            Ok(outcomes) => (true, outcomes.iter().filter(|one| one.failures.is_empty()).count()),
+            Err(error) => {
+                assert_eq!(error.file, "s.yaml");
+                (false, error.path.len())
+            }
+        }
+    });
+}
+
+#[test]
 fn any_settings_are_read_or_refused() {
     let target = Target {
         name: "yaml_settings",

@@ -4,6 +4,7 @@ mod apply;
 mod backup;
 mod dev;
 mod doctor;
+mod flow;
 mod migrate;
 mod openapi;
 mod restore;
@@ -27,6 +28,9 @@ enum Command {
     Serve(serve::Serve),
     /// Show what resource documents would change, and change it.
     Apply(apply::Apply),
+    /// Test IVR flows.
+    #[command(subcommand)]
+    Flow(flow::Flow),
     /// Show which migrations a database is behind by, and apply them.
     Migrate(migrate::Migrate),
     /// Copy a node, which may be running, into one file.
@@ -52,6 +56,7 @@ impl Cli {
             Command::Dev(command) => command.run(),
             Command::Serve(command) => command.run(),
             Command::Apply(command) => command.run(),
+            Command::Flow(command) => command.run(),
             Command::Migrate(command) => command.run(),
             Command::Backup(command) => command.run(),
             Command::Restore(command) => command.run(),

@@ -313,13 +313,14 @@ pub async fn of_conversation(
         .filter(Column::ConversationId.eq(conversation.as_str()))
         .filter(Column::Account.eq(account.as_str()))
         .order_by_asc(Column::CreatedAt)
+        .order_by_asc(Column::Id)
         .one(connection)
         .await?
         .map(Recording::try_from)
         .transpose()
 }
 
-/// The recordings of those of the account's conversations that have one.
+/// The recordings of those of the account's conversations that have any, oldest first.
 ///
 /// # Errors
 /// Those of a read.
@@ -338,6 +339,8 @@ pub async fn of_conversations(
             Column::Account,
             account.as_str(),
         ))
+        .order_by_asc(Column::CreatedAt)
+        .order_by_asc(Column::Id)
         .all(connection)
         .await?;
     rows.into_iter().map(Recording::try_from).collect()

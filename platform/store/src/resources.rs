@@ -12,6 +12,7 @@ use yunling_domain::Micros;
 use crate::{
     Cursor, Page, PageRequest, StoreError,
     backend::in_time,
+    centre::flow_versions,
     entity::{
         meta,
         resource::{ActiveModel, Column, Entity, Model},
@@ -268,6 +269,9 @@ pub async fn upsert(
         ])
         .to_owned();
     Entity::insert(row).on_conflict(replace).exec_without_returning(tx).await?;
+    if new.kind == flow_versions::KIND {
+        flow_versions::add(tx, new, version + 1, now).await?;
+    }
     Ok(version + 1)
 }
 
@@ -289,6 +293,9 @@ pub async fn delete(
         .await?;
     if deleted.rows_affected == 0 {
         return Ok(false);
+    }
+    if kind == flow_versions::KIND {
+        flow_versions::delete(tx, account_sid, key).await?;
     }
     moved(tx).await?;
     Ok(true)

@@ -178,8 +178,9 @@ async fn look_around(
     around.talks = talks.into_iter().map(|talk| (talk.conversation.clone(), talk)).collect();
     if sight.recordings {
         let found = yunling_store::recordings::of_conversations(reader, account, &ids).await?;
+        // Reversed, so that the first recording of each conversation stays in the map.
         around.recordings =
-            found.into_iter().map(|one| (one.begun.conversation.clone(), one)).collect();
+            found.into_iter().rev().map(|one| (one.begun.conversation.clone(), one)).collect();
     }
     if !sight.numbers {
         let masked = clicks::masked(reader, account, &talked).await?;

@@ -1,7 +1,10 @@
-use crate::App;
 use crate::ports::ObjectError;
+use crate::{App, AppError};
 use std::sync::Arc;
+use yunling_domain::error_code::RECORDING_STORE_UNAVAILABLE;
 use yunling_domain::{AccountId, ApplicationId, Micros, RecordingId};
+use yunling_store::audit::{self, AuditEntry};
+use yunling_store::centre::voicemails;
 use yunling_store::recordings::{self, Recording, RecordingPlace, platform_side};
 use yunling_store::{Lane, StoreError};
 
@@ -49,7 +52,7 @@ async fn delete_before(
         let Some(last) = some.last() else { return Ok(deleted) };
         seen = Some((last.begun.created_at, last.begun.id.clone()));
         for recording in &some {
-            if remove(app, recording).await && forget(app, recording).await? {
+            if remove(app, recording).await && forget(app, recording, None).await? {
                 deleted += 1;
             }
         }
@@ -84,13 +87,43 @@ async fn remove(app: &App, recording: &Recording) -> bool {
     }
 }
 
-async fn forget(app: &App, recording: &Recording) -> Result<bool, StoreError> {
+async fn forget(
+    app: &App,
+    recording: &Recording,
+    entry: Option<AuditEntry>,
+) -> Result<bool, StoreError> {
     let (account, id) = (recording.begun.account.clone(), recording.begun.id.clone());
     let now = app.clock().now();
     app.store()
         .writer()
         .write_patiently(Lane::Bulk, move |tx| {
-            Box::pin(async move { recordings::mark_deleted(tx, &account, &id, now).await })
+            Box::pin(async move {
+                voicemails::delete(tx, &account, &id).await?;
+                if let Some(entry) = entry {
+                    audit::append(tx, &entry).await?;
+                }
+                recordings::mark_deleted(tx, &account, &id, now).await
+            })
         })
         .await
+}
+
+/// Deletes a recording before it expires.
+pub(crate) async fn delete(
+    app: &App,
+    recording: &Recording,
+    entry: AuditEntry,
+) -> Result<(), AppError> {
+    if !remove(app, recording).await {
+        return Err(AppError::new(RECORDING_STORE_UNAVAILABLE));
+    }
+    forget(app, recording, Some(entry)).await?;
+    // It may have moved to the object store since it was read.
+    let current =
+        recordings::get(app.store().reader(), &recording.begun.account, &recording.begun.id)
+            .await?;
+    if let Some(moved) = current.filter(|current| current.place != recording.place) {
+        remove(app, &moved).await;
+    }
+    Ok(())
 }

@@ -21,6 +21,7 @@ mod settle;
 
 pub use begin::{NotBegun, Place, begin};
 pub(crate) use context::RecordingContext;
+pub(crate) use expire::delete;
 pub use expire::expire;
 pub use get::get;
 pub use keep::keep;

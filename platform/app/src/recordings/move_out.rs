@@ -3,6 +3,7 @@ use crate::ports::{ObjectError, Objects};
 use std::path::Path;
 use std::time::Duration;
 use yunling_domain::{Micros, RecordingId};
+use yunling_store::centre::voicemails;
 use yunling_store::recordings::{self, Recording, RecordingPlace, platform_side};
 use yunling_store::{Lane, StoreError};
 
@@ -91,7 +92,13 @@ async fn note_missing(app: &App, recording: &Recording, path: &Path) -> Result<(
         .writer()
         .write_patiently(Lane::Bulk, move |tx| {
             Box::pin(async move {
-                recordings::mark_missing(tx, &account, &id, now, "its file was removed").await
+                let is_missing =
+                    recordings::mark_missing(tx, &account, &id, now, "its file was removed")
+                        .await?;
+                if is_missing {
+                    voicemails::delete(tx, &account, &id).await?;
+                }
+                Ok::<_, StoreError>(is_missing)
             })
         })
         .await?;

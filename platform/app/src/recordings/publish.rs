@@ -2,6 +2,7 @@ use super::{link, move_out};
 use crate::App;
 use serde_json::json;
 use yunling_domain::{AccountId, ConversationId, RecordingId};
+use yunling_store::centre::voicemails::{self, Voicemail};
 use yunling_store::deliveries::UrlSource;
 use yunling_store::deliveries::{self, NewDelivery};
 use yunling_store::recordings::{self, Recording, RecordingEnd, RecordingState};
@@ -70,8 +71,9 @@ pub async fn publish(
         ready_at: Some(end.at),
         ..recording
     };
-    let told = ready_callback(app, &ended);
-    let is_told = told.is_some();
+    let voicemail = voicemails::get(app.store().reader(), account, id).await?;
+    let told = callbacks(app, &ended, voicemail.as_ref()).unwrap_or_default();
+    let is_told = !told.is_empty();
     let (tenant, noted) = (account.clone(), id.clone());
     let first = app
         .store()
@@ -79,8 +81,13 @@ pub async fn publish(
         .write_patiently(Lane::Live, move |tx| {
             Box::pin(async move {
                 let first = recordings::end(tx, &tenant, &noted, &end).await?;
-                if let Some(told) = told.filter(|_| first) {
-                    deliveries::insert(tx, &tenant, &told).await?;
+                if first {
+                    for delivery in &told {
+                        deliveries::insert(tx, &tenant, delivery).await?;
+                    }
+                    if end.octets == 0 {
+                        voicemails::delete(tx, &tenant, &noted).await?;
+                    }
                 }
                 Ok::<_, StoreError>(first)
             })
@@ -125,8 +132,12 @@ fn duration_s(recording: &Recording) -> u64 {
     recording.duration_ms.saturating_add(500) / 1_000
 }
 
-/// The addition `recording.ready`: every value a string, as in the other callbacks.
-fn ready_callback(app: &App, recording: &Recording) -> Option<NewDelivery> {
+/// `recording.ready`, and `voicemail.received` for a message. Every value is a string.
+fn callbacks(
+    app: &App,
+    recording: &Recording,
+    voicemail: Option<&Voicemail>,
+) -> Option<Vec<NewDelivery>> {
     let begun = &recording.begun;
     let directory = app.directory();
     let application = directory.application(&begun.account, &begun.application)?;
@@ -146,7 +157,7 @@ fn ready_callback(app: &App, recording: &Recording) -> Option<NewDelivery> {
         "octets": recording.octets.to_string(),
         "lostMs": recording.lost_ms.to_string(),
     });
-    Some(NewDelivery {
+    let ready = NewDelivery {
         // One event per recording.
         id: format!("msg_{}", begun.id),
         application: begun.application.clone(),
@@ -158,5 +169,7 @@ fn ready_callback(app: &App, recording: &Recording) -> Option<NewDelivery> {
         url_source: Some(UrlSource::Recording),
         body: body.to_string(),
         created_at: recording.ready_at.unwrap_or(begun.created_at),
-    })
+    };
+    let received = voicemail.map(|voicemail| crate::voicemail::received(&ready, body, voicemail));
+    Some([ready].into_iter().chain(received).collect())
 }

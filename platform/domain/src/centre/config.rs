@@ -80,7 +80,7 @@ pub struct Prompt {
 
 impl Prompt {
     /// Leaves out an item that cannot be spoken, so that the caller still hears the rest.
-    pub(crate) fn fill<'a>(
+    pub fn fill<'a>(
         library: Option<&ApplicationId>,
         say: impl IntoIterator<Item = &'a ContentTemplate>,
         variables: &Variables,

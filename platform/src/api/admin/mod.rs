@@ -21,6 +21,7 @@ mod csv_body;
 mod csv_file;
 mod deliveries;
 mod do_not_call;
+mod flows;
 mod invitations;
 mod jobs;
 mod me;
@@ -37,6 +38,7 @@ mod problem;
 mod query;
 mod recordings;
 mod refresh_cookie;
+mod reports;
 mod requests;
 pub(super) mod resources;
 mod secrets;
@@ -46,6 +48,7 @@ mod timelines;
 mod trunks;
 mod user_email;
 mod users;
+mod voicemails;
 
 use poem_openapi::OpenApi;
 
@@ -62,7 +65,7 @@ pub(super) fn operations() -> impl OpenApi {
         api_keys::ApiKeysApi,
         secrets::SecretsApi,
         (audit::AuditApi, requests::RequestsApi),
-        media::MediaApi,
+        (media::MediaApi, flows::FlowsApi, voicemails::VoicemailsApi, reports::ReportsApi),
         (system::SystemApi, jobs::JobsApi),
         (sessions::SessionsApi, me::MeApi, my_secrets::MySecretsApi, oidc::OidcApi::default()),
         (users::UsersApi, invitations::InvitationsApi, password_resets::PasswordResetsApi),

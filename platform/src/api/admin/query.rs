@@ -35,7 +35,7 @@ pub(super) fn range(since: Option<&str>, until: Option<&str>) -> Result<TimeRang
     Ok(range)
 }
 
-fn instant(field: &str, text: Option<&str>) -> Result<Option<Micros>, AppError> {
+pub(super) fn instant(field: &str, text: Option<&str>) -> Result<Option<Micros>, AppError> {
     let Some(text) = text else {
         return Ok(None);
     };

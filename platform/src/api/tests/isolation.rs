@@ -123,6 +123,7 @@ fn operations() -> Vec<Operation> {
         "cancelCdrExport",
         "deleteCdrExportSchedule",
         "deleteMedia",
+        "deleteVoicemail",
         "removeUser",
         // Whoever refers to others goes before them, and a file set lets its own go first.
         "deleteInboundNumber",
@@ -210,6 +211,7 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
     let talk = ctc::clicked(&world, &json!({})).await;
     ctc::finished(&world, &talk).await;
     let recorded = ctc_recordings::recorded(&world).await.0;
+    let voicemail = super::voicemails::left(&world).await.recording.to_string();
     let (revoked_id, revoked) = world
         .key(&["notices:send", "calls:read", "deliveries:read", "deliveries:resend", "keys:manage"])
         .await;
@@ -243,6 +245,7 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
         if operation.id == "changeCampaign" {
             operation.body = campaign_now.body["definition"].clone();
         }
+        let recorded = if operation.id.ends_with("Voicemail") { &voicemail } else { &recorded };
         let ids = [
             ("requestid", attempt.queued.request_id.as_str()),
             ("callid", attempt.queued.call_id.as_str()),
@@ -352,6 +355,14 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
         if names_an_object {
             let found = outcome(&world, &operation, &path_in(OTHER), &foreign).await;
             assert_eq!(found, "not found", "{} of another account", operation.id);
+        } else if operation.path.ends_with(".csv") {
+            let got = world.ask(Method::GET, &own, &foreign, Value::Null).await;
+            assert_eq!(
+                (got.status, got.text.lines().count()),
+                (StatusCode::OK, 1),
+                "only the header: {}",
+                got.text
+            );
         } else if operation.method == Method::GET && !FOR_EVERYBODY.contains(&&*operation.id) {
             let got = world.ask(Method::GET, &path_in(OTHER), &foreign, Value::Null).await;
             let rows = got.body.as_object().unwrap().values().find_map(Value::as_array).unwrap();

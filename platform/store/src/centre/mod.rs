@@ -1,6 +1,8 @@
 //! Contact-centre state.
 
 pub mod agents;
+pub mod flow_versions;
 pub mod queue_calls;
+pub mod reports;
 pub mod visits;
 pub mod voicemails;

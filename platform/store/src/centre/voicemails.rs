@@ -4,7 +4,7 @@ use sea_orm::ConnectionTrait;
 use yunling_domain::{AccountId, ConversationId, Micros, RecordingId};
 
 use crate::backend::values;
-use crate::{StoreError, backend};
+use crate::{Cursor, Page, PageRequest, StoreError, backend};
 
 /// Who left a message, and where.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -50,4 +50,112 @@ pub async fn insert(
     )
     .await
     .map(drop)
+}
+
+/// A stored message.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Voicemail {
+    /// Its recording.
+    pub id: RecordingId,
+    /// Who left it, and where.
+    pub origin: NewVoicemail,
+    /// When recording began.
+    pub created_at: Micros,
+    /// When it was marked as heard.
+    pub heard_at: Option<Micros>,
+}
+
+/// A message is in the inbox once its audio can be played.
+const IS_READY: &str =
+    "EXISTS (SELECT 1 FROM recording AS r WHERE r.id = v.id AND r.state = 'ready')";
+
+async fn select(
+    connection: &impl ConnectionTrait,
+    condition: &str,
+    values: Vec<sea_orm::Value>,
+) -> Result<Vec<Voicemail>, StoreError> {
+    type Row = (String, String, String, String, String, String, i16, i64, Option<i64>);
+    let sql = format!(
+        "SELECT id, conversation_id, caller, called, flow, step, masked, created_at, heard_at \
+         FROM voicemail AS v WHERE account = ? AND {condition}"
+    );
+    let read = |(id, conversation, caller, called, flow, step, masked, at, heard_at): Row| {
+        let conversation = ConversationId::new(conversation);
+        Voicemail {
+            id: RecordingId::new(id),
+            origin: NewVoicemail {
+                conversation,
+                caller,
+                called,
+                flow,
+                step,
+                is_masked: masked != 0,
+            },
+            created_at: Micros(at),
+            heard_at: heard_at.map(Micros),
+        }
+    };
+    Ok(backend::query(connection, &sql, values).await?.into_iter().map(read).collect())
+}
+
+/// One message, even while it is being recorded.
+pub async fn get(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RecordingId,
+) -> Result<Option<Voicemail>, StoreError> {
+    Ok(select(connection, "id = ?", values![account.as_str(), id.as_str()]).await?.pop())
+}
+
+/// A page of the inbox, newest first.
+pub async fn list(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    only_unheard: bool,
+    page: &PageRequest,
+) -> Result<Page<Voicemail>, StoreError> {
+    let unheard = if only_unheard { "AND heard_at IS NULL" } else { "" };
+    let (at, id) =
+        page.after.as_ref().map_or((i64::MAX, ""), |after| (after.at.0, after.id.as_str()));
+    let condition = format!(
+        "(created_at, id) < (?, ?) {unheard} AND {IS_READY} \
+         ORDER BY created_at DESC, id DESC LIMIT {}",
+        page.rows() + 1
+    );
+    let rows = select(connection, &condition, values![account.as_str(), at, id]).await?;
+    Ok(Page::cut(rows, page, |row| Cursor { at: row.created_at, id: row.id.to_string() }))
+}
+
+/// How many messages in the inbox are unheard.
+pub async fn unheard(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+) -> Result<i64, StoreError> {
+    let sql = format!(
+        "SELECT COUNT(*) FROM voicemail AS v WHERE account = ? AND heard_at IS NULL AND {IS_READY}"
+    );
+    Ok(backend::query::<i64>(connection, &sql, values![account.as_str()]).await?.pop().unwrap_or(0))
+}
+
+/// Marks a message as heard, or as unheard.
+pub async fn set_heard(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RecordingId,
+    at: Option<Micros>,
+) -> Result<(), StoreError> {
+    let sql = "UPDATE voicemail SET heard_at = ? WHERE id = ? AND account = ?";
+    backend::execute(tx, sql, values![at.map(|at| at.0), id.as_str(), account.as_str()])
+        .await
+        .map(drop)
+}
+
+/// Removes a recording's message, if it has one.
+pub async fn delete(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RecordingId,
+) -> Result<(), StoreError> {
+    let sql = "DELETE FROM voicemail WHERE id = ? AND account = ?";
+    backend::execute(tx, sql, values![id.as_str(), account.as_str()]).await.map(drop)
 }

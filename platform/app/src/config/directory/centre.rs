@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use yunling_domain::centre::{Destination, Flow, Name};
+use yunling_domain::centre::{Destination, Flow, Name, Routing};
 use yunling_domain::{AccountId, ApplicationId, Micros, Number};
 
 use crate::config::documents::{Fields, ResourceKind, SecretName};
@@ -44,6 +44,13 @@ pub struct AgentSecrets {
     pub password: Option<(PasswordHash, Fingerprint)>,
     /// For a SIP phone.
     pub sip_password: Option<Plain>,
+}
+
+impl Directory {
+    /// An account's routing; empty for an unknown account.
+    pub(crate) fn routing_of(&self, account: &AccountId) -> Arc<Routing> {
+        self.account(account).map(|account| Arc::clone(&account.routing)).unwrap_or_default()
+    }
 }
 
 /// Reads a validated document as the type that calls use.

@@ -301,18 +301,30 @@ impl StepDoc {
         problems
     }
 
-    fn references(&self) -> impl Iterator<Item = Reference> {
-        let hours =
-            self.hours.iter().map(|step| (ResourceKind::Schedule, step.schedule.to_string()));
-        let queue = self.queue.iter().map(|step| (ResourceKind::Queue, step.queue.to_string()));
-        let transfer = self.transfer.iter().filter_map(|step| step.to.reference());
-        hours.chain(queue).chain(transfer)
+    fn references(&self, library: &str) -> Vec<(FieldPath, Reference)> {
+        let at = |step: &str, field: &str| FieldPath::root().key(step).key(field);
+        let hours = self.hours.iter().map(|step| {
+            (at("hours", "schedule"), (ResourceKind::Schedule, step.schedule.to_string()))
+        });
+        let queue = self
+            .queue
+            .iter()
+            .map(|step| (at("queue", "queue"), (ResourceKind::Queue, step.queue.to_string())));
+        let transfer = self
+            .transfer
+            .iter()
+            .filter_map(|step| Some((at("transfer", "to"), step.to.reference()?)));
+        let voices = self.said().into_iter().flat_map(|(at, say)| {
+            say::voices(say)
+                .map(move |voice| (at.clone(), (ResourceKind::Media, format!("{library}/{voice}"))))
+        });
+        voices.chain(hours).chain(queue).chain(transfer).collect()
     }
 }
 
 impl FlowDoc {
-    /// The queues and transfer targets that a call reaches without waiting or input.
-    pub(super) fn immediate_hops(&self) -> Vec<Reference> {
+    /// The queues and transfer targets that a call reaches without waiting or input, by step.
+    pub(super) fn immediate_hops(&self) -> Vec<(Option<String>, Reference)> {
         let passing = self.steps.iter().filter(|(_, step)| {
             step.play.is_some()
                 || step.hours.is_some()
@@ -323,11 +335,29 @@ impl FlowDoc {
         let reached = flow_paths::reached(self.start.as_str(), &edges);
         let steps = self.steps.iter().filter(|(name, _)| reached.contains(name.as_str()));
         steps
-            .filter_map(|(_, step)| match &step.queue {
-                Some(step) => Some((ResourceKind::Queue, step.queue.to_string())),
-                None => step.transfer.as_ref()?.to.hop(),
+            .filter_map(|(name, step)| {
+                let to = match &step.queue {
+                    Some(step) => (ResourceKind::Queue, step.queue.to_string()),
+                    None => step.transfer.as_ref()?.to.hop()?,
+                };
+                Some((Some(name.to_string()), to))
             })
             .collect()
+    }
+
+    /// The resources that it needs, with the fields that name them.
+    pub(crate) fn references_by_field(&self) -> Vec<(FieldPath, Reference)> {
+        let (root, library) =
+            (FieldPath::root(), self.application.as_ref().map_or("", |sid| sid.as_str()));
+        let application = self
+            .application
+            .iter()
+            .map(|sid| (root.key("application"), (ResourceKind::Application, sid.to_string())));
+        let steps = self.steps.iter().flat_map(|(name, step)| {
+            let at = root.key("steps").key(name.as_str());
+            step.references(library).into_iter().map(move |(field, to)| (at.under(&field), to))
+        });
+        steps.chain(application).collect()
     }
 
     fn voices(&self) -> impl Iterator<Item = &str> {
@@ -362,12 +392,6 @@ impl Document for FlowDoc {
     }
 
     fn references(&self) -> Vec<Reference> {
-        let application = self.application.as_ref().map(|sid| sid.to_string());
-        let library = application.clone().unwrap_or_default();
-        let voices = self.voices().map(|voice| (ResourceKind::Media, format!("{library}/{voice}")));
-        voices
-            .chain(application.map(|sid| (ResourceKind::Application, sid)))
-            .chain(self.steps.values().flat_map(StepDoc::references))
-            .collect()
+        self.references_by_field().into_iter().map(|(_, reference)| reference).collect()
     }
 }

@@ -40,11 +40,11 @@ pub(super) fn problems(start: &str, edges: &Edges<'_>) -> Vec<(FieldPath, String
         .collect();
     let reached = reached(start, edges);
     for step in edges.keys().filter(|step| !reached.contains(*step)) {
-        problems.push((steps.key(*step), "no way leads to this step".to_owned()));
+        problems.push((steps.key(*step), "this step is unreachable".to_owned()));
     }
     if let Some(circle) = circle(edges) {
         let shown = circle.join(" → ");
-        let problem = format!("whoever does nothing goes round for ever: {shown}");
+        let problem = format!("endless loop if the caller presses no key: {shown}");
         problems.push((steps.key(circle[0]), problem));
     }
     problems
@@ -129,12 +129,12 @@ mod tests {
             (
                 "a step that nobody comes to",
                 "a: { hang_up: {} }, b: { hang_up: {} }".to_owned(),
-                "steps.b: no way leads to this step\n",
+                "steps.b: this step is unreachable\n",
             ),
             (
                 "a menu for ever",
                 format!("a: {{ {} }}, b: {{ hang_up: {{}} }}", menu("\"1\": b", "a")),
-                "steps.a: whoever does nothing goes round for ever: a → a\n",
+                "steps.a: endless loop if the caller presses no key: a → a\n",
             ),
             (
                 "a longer round",
@@ -144,7 +144,7 @@ mod tests {
                     menu("\"1\": a", "c"),
                     play("b")
                 ),
-                "steps.b: whoever does nothing goes round for ever: b → c → b\n",
+                "steps.b: endless loop if the caller presses no key: b → c → b\n",
             ),
             ("a queue holds the caller", "a: { queue: { queue: q, otherwise: a } }".to_owned(), ""),
             (

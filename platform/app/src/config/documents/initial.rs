@@ -108,6 +108,8 @@ impl Said {
 
 /// Where secrets and media are found: the document's folder and the environment.
 pub(super) struct Surroundings<'a> {
+    /// Whether secrets are left unread, as if they were stored already.
+    pub(super) skips_secrets: bool,
     /// Absent for a document that was sent: it names no file of this machine.
     pub(super) folder: Option<&'a Path>,
     pub(super) env: &'a dyn Fn(&str) -> Option<String>,
@@ -136,6 +138,7 @@ impl Initial<'_> {
         let (file_field, env_field) = (format!("{field}_file"), format!("{field}_env"));
         match (self.in_place, self.in_file, self.in_env) {
             (None | Some(SecretField::Absent), None, None) => Ok(Said::Nothing),
+            _ if around.skips_secrets => Ok(Said::Kept),
             (Some(SecretField::Kept), None, None) => Ok(Said::Kept),
             (Some(SecretField::Given(secret)), None, None) => {
                 given(field.to_owned(), secret.clone())

@@ -57,13 +57,23 @@ struct TenantFile {
 /// # Errors
 /// Everything that is wrong in any of them.
 pub fn load(files: &[PathBuf]) -> Result<Vec<DocumentFile>, FileErrors> {
+    load_files(files, false)
+}
+
+/// As [`load`], for offline checks: reads no secret from a file or the environment.
+pub fn load_without_secrets(files: &[PathBuf]) -> Result<Vec<DocumentFile>, FileErrors> {
+    load_files(files, true)
+}
+
+fn load_files(files: &[PathBuf], skips_secrets: bool) -> Result<Vec<DocumentFile>, FileErrors> {
     let env = |name: &str| std::env::var(name).ok();
     let (mut read_well, mut errors) = (Vec::new(), FileErrors::default());
     for file in files {
         let shown = file.display().to_string();
         let folder = file.parent().unwrap_or(Path::new("."));
+        let around = Surroundings { folder: Some(folder), env: &env, skips_secrets };
         let outcome = match std::fs::read_to_string(file) {
-            Ok(text) => read(&shown, &text, folder, &env),
+            Ok(text) => read_in(&shown, &text, around),
             Err(error) => {
                 Err(FileErrors::one(FileError::whole(&shown, format!("cannot be read: {error}"))))
             }
@@ -86,7 +96,7 @@ pub fn read(
     folder: &Path,
     env: &dyn Fn(&str) -> Option<String>,
 ) -> Result<DocumentFile, FileErrors> {
-    read_in(file, text, Surroundings { folder: Some(folder), env })
+    read_in(file, text, Surroundings { folder: Some(folder), env, skips_secrets: false })
 }
 
 /// Reads a text that was sent: it may name neither files nor variables of this machine.
@@ -94,7 +104,7 @@ pub fn read(
 /// # Errors
 /// Everything that is wrong in it.
 pub fn read_sent(name: &str, text: &str) -> Result<DocumentFile, FileErrors> {
-    read_in(name, text, Surroundings { folder: None, env: &|_| None })
+    read_in(name, text, Surroundings { folder: None, env: &|_| None, skips_secrets: false })
 }
 
 fn read_in(file: &str, text: &str, around: Surroundings<'_>) -> Result<DocumentFile, FileErrors> {

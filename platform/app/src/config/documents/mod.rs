@@ -45,7 +45,7 @@ pub use flow::{
 pub use inbound_number::InboundNumberDoc;
 pub use initial::SecretField;
 pub(crate) use load::fields;
-pub use load::{DocumentFile, load, read, read_sent};
+pub use load::{DocumentFile, load, load_without_secrets, read, read_sent};
 pub(crate) use order::{immediate_hops, in_order, references};
 pub use queue::{
     AnnouncementDoc, CallBackDoc, PressedKey, QueueDoc, QueueStrategy, ServiceLevelDoc,

@@ -34,7 +34,11 @@ pub(crate) fn references(kind: ResourceKind, fields: &Fields) -> Vec<Reference> 
 }
 
 /// Where a document can send a call without waiting or input.
-pub(crate) fn immediate_hops(kind: ResourceKind, fields: &Fields) -> Vec<Reference> {
+/// A hop from a flow comes with the name of its step.
+pub(crate) fn immediate_hops(
+    kind: ResourceKind,
+    fields: &Fields,
+) -> Vec<(Option<String>, Reference)> {
     let to = match kind {
         ResourceKind::Flow => {
             return read::<FlowDoc>(fields).map(|flow| flow.immediate_hops()).unwrap_or_default();
@@ -43,7 +47,7 @@ pub(crate) fn immediate_hops(kind: ResourceKind, fields: &Fields) -> Vec<Referen
         ResourceKind::InboundNumber => read::<InboundNumberDoc>(fields).ok().and_then(|did| did.to),
         _ => None,
     };
-    to.and_then(|to| to.hop()).into_iter().collect()
+    to.and_then(|to| to.hop()).into_iter().map(|to| (None, to)).collect()
 }
 
 fn read<D: DeserializeOwned>(fields: &Fields) -> Result<D, serde_json::Error> {

@@ -35,8 +35,11 @@ impl Aftermath {
         let deliveries = match caller.scopes().include(Scope::ReadDeliveries) {
             true => {
                 // That a recording can be had is told by a callback of its own.
-                let told: Vec<String> =
-                    recordings.iter().map(|one| format!("msg_{}", one.begun.id)).collect();
+                let told: Vec<String> = recordings
+                    .iter()
+                    .map(|one| format!("msg_{}", one.begun.id))
+                    .flat_map(|id| [crate::voicemail::callback_id(&id), id])
+                    .collect();
                 deliveries::of_conversation(reader, account, conversation, &told).await?
             }
             false => Vec::new(),

@@ -295,7 +295,7 @@ fn a_routing_loop_is_refused_unless_it_waits_for_input() {
     let menu =
         "menu: { say: [{ type: digits, content: '1' }], keys: { '1': again }, otherwise: again }";
     let cases = [
-        (format!("flows: [{{ name: f, start: again, steps: {{ {again} }} }}]"), Some("flow f → flow f")),
+        (format!("flows: [{{ name: f, start: again, steps: {{ {again} }} }}]"), Some("flow f (step again) → flow f")),
         (format!("flows: [{{ name: f, start: m, steps: {{ m: {{ {menu} }}, {again} }} }}]"), None),
         (
             "queues: [{ name: p, when_nobody: { queue: q } }, { name: q, when_nobody: { queue: p } }]".into(),

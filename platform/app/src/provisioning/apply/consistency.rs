@@ -4,7 +4,7 @@
 use super::compute::Id;
 use super::plan::{Action, Problem, Step, Write};
 use super::references::{self, Configuration};
-use crate::config::documents::{ResourceKind, immediate_hops};
+use crate::config::documents::{FlowDoc, ResourceKind, fields, immediate_hops};
 use crate::config::stored::StoredDoc;
 use std::collections::{HashMap, VecDeque};
 
@@ -17,8 +17,25 @@ pub(super) fn of_changes(stored: &[StoredDoc], steps: &[Step]) -> Vec<Problem> {
         .filter_map(|step| {
             let Some(Write::Put(put)) = &step.write else { return None };
             let (field, problem) = rules.check((step.kind, &step.account, &step.key))?;
-            Some(Problem { at: put.origin.to_string(), field: Some(field.to_owned()), problem })
+            Some(Problem { at: put.origin.to_string(), field: Some(field), problem })
         })
+        .collect()
+}
+
+/// The unknown references and the routing loop that saving `flow` would cause, by field.
+pub(crate) fn check_flow(
+    stored: &[StoredDoc],
+    account: &str,
+    flow: &FlowDoc,
+) -> Vec<(String, String)> {
+    let (id, fields) = ((ResourceKind::Flow, account, flow.name.as_str()), fields(flow));
+    let mut after = references::after(stored, &[]);
+    after.insert(id, &fields);
+    flow.references_by_field()
+        .into_iter()
+        .filter(|(_, (kind, key))| !after.contains_key(&(*kind, account, key.as_str())))
+        .map(|(field, (kind, key))| (field.to_string(), references::missing(kind, &key)))
+        .chain(Rules::of(&after).check(id))
         .collect()
 }
 
@@ -37,6 +54,8 @@ struct Rules<'a> {
     /// How many accounts have a resource of this kind and key.
     owners: HashMap<(ResourceKind, &'a str), usize>,
     hops: HashMap<Id<'a>, Vec<Id<'a>>>,
+    /// The step that makes each hop from a flow.
+    steps: HashMap<(Id<'a>, Id<'a>), String>,
 }
 
 impl<'a> Rules<'a> {
@@ -45,9 +64,10 @@ impl<'a> Rules<'a> {
         let ids: Vec<Id<'a>> = configuration.keys().copied().collect();
         for (&(kind, account, key), fields) in configuration {
             *rules.owners.entry((kind, key)).or_default() += 1;
-            for (to_kind, to_key) in immediate_hops(kind, fields) {
+            for (step, (to_kind, to_key)) in immediate_hops(kind, fields) {
                 if let Ok(index) = ids.binary_search(&(to_kind, account, to_key.as_str())) {
                     rules.hops.entry((kind, account, key)).or_default().push(ids[index]);
+                    rules.steps.extend(step.map(|step| (((kind, account, key), ids[index]), step)));
                 }
             }
         }
@@ -55,10 +75,12 @@ impl<'a> Rules<'a> {
     }
 
     /// The invalid field and the cause. Never names the other account.
-    fn check(&self, id: Id<'a>) -> Option<(&'static str, String)> {
+    fn check(&self, id: Id<'a>) -> Option<(String, String)> {
         let (kind, _, key) = id;
         let is_shared = self.owners.get(&(kind, key)).is_some_and(|owners| *owners > 1);
-        let taken = |field| Some((field, format!("{field} {key:?} is used by another account")));
+        let taken = |field: &str| {
+            Some((field.to_owned(), format!("{field} {key:?} is used by another account")))
+        };
         let field = match kind {
             ResourceKind::Application if is_shared => return taken("sid"),
             ResourceKind::InboundNumber if is_shared => return taken("number"),
@@ -68,8 +90,16 @@ impl<'a> Rules<'a> {
             _ => return None,
         };
         let path = self.shortest_loop(id)?;
-        let names: Vec<String> =
-            path.iter().map(|(kind, _, key)| format!("{kind} {key}")).collect();
+        let step = |index: usize| self.steps.get(&(path[index], *path.get(index + 1)?));
+        let names: Vec<String> = path
+            .iter()
+            .enumerate()
+            .map(|(index, (kind, _, key))| match step(index) {
+                Some(step) => format!("{kind} {key} (step {step})"),
+                None => format!("{kind} {key}"),
+            })
+            .collect();
+        let field = step(0).map_or_else(|| field.to_owned(), |step| format!("{field}.{step}"));
         Some((field, format!("routing loop with no wait or input: {}", names.join(" → "))))
     }
 

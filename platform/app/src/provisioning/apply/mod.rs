@@ -15,7 +15,7 @@ mod report;
 mod secret_rule;
 
 pub use compute::Options;
-pub(crate) use consistency::warn_of_inconsistencies;
+pub(crate) use consistency::{check_flow, warn_of_inconsistencies};
 pub use execute::{ApplyError, apply, plan};
 pub(crate) use execute::{carry_out, plan_removal};
 pub use merge::{FieldChange, FieldConflict, Merged, merge};

@@ -92,7 +92,7 @@ fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec
     problems
 }
 
-fn missing(kind: ResourceKind, name: &str) -> String {
+pub(super) fn missing(kind: ResourceKind, name: &str) -> String {
     match kind {
         ResourceKind::Trunk => {
             format!("there is no trunk named {name:?}: add it, or correct the name")

@@ -1,0 +1,102 @@
+//! Validates and simulates flows against an account's configuration, without saving.
+
+use std::sync::Arc;
+
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use yunling_domain::error_code::{BAD_PARAMETER, UNKNOWN_REFERENCE};
+
+use super::simulator::{self, Call, Simulation};
+use crate::auth::ReadSettings;
+use crate::config::directory::{compile, current_rows};
+use crate::config::documents::{Document, FlowDoc, StepDoc, fields};
+use crate::config::yaml;
+use crate::provisioning::apply;
+use crate::{App, AppError, Granted};
+
+/// An invalid field.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Problem {
+    /// Its path; empty for the whole document.
+    pub field: String,
+    /// The cause.
+    pub message: String,
+}
+
+impl From<Problem> for AppError {
+    fn from(problem: Problem) -> Self {
+        Self::field(BAD_PARAMETER, problem.field, problem.message)
+    }
+}
+
+/// The problems that would keep a flow from being saved.
+pub async fn validate(
+    app: &App,
+    caller: &Granted<ReadSettings>,
+    document: Value,
+) -> Result<Vec<Problem>, AppError> {
+    let flow: FlowDoc = match parse("", &document) {
+        Ok(flow) => flow,
+        Err(first) => return Ok(type_errors(document, first)),
+    };
+    let (_, mut stored) = current_rows(app).await?;
+    let account = caller.account().as_str();
+    stored.retain(|doc| doc.account == account);
+    let own = flow.problems().into_iter().map(|(field, message)| (field.to_string(), message));
+    let all = own.chain(apply::check_flow(&stored, account, &flow));
+    Ok(all.map(|(field, message)| Problem { field, message }).collect())
+}
+
+/// Runs a call through a stored flow, or through a draft that replaces the flow of its name.
+pub async fn simulate(
+    app: &App,
+    caller: &Granted<ReadSettings>,
+    flow: Option<String>,
+    draft: Option<Value>,
+    call: Call<'_>,
+) -> Result<Simulation, AppError> {
+    let mut routing = app.directory().routing_of(caller.account());
+    let name = match (flow, draft) {
+        (Some(name), None) if routing.flows.contains_key(name.as_str()) => name,
+        (Some(_), None) => {
+            return Err(AppError::field(UNKNOWN_REFERENCE, "flow", "the account has no such flow"));
+        }
+        (None, Some(draft)) => {
+            let flow: FlowDoc = parse("document", &draft)?;
+            if let Some(first) = validate(app, caller, draft).await?.into_iter().next() {
+                return Err(Problem { field: format!("document.{}", first.field), ..first }.into());
+            }
+            let compiled = compile(&fields(&flow))
+                .map_err(|error| AppError::field(BAD_PARAMETER, "document", error.to_string()))?;
+            Arc::make_mut(&mut routing).flows.insert(flow.name().into(), compiled);
+            flow.name()
+        }
+        _ => {
+            return Err(AppError::field(
+                BAD_PARAMETER,
+                "flow",
+                "expected exactly one of flow and document",
+            ));
+        }
+    };
+    Ok(simulator::run(routing, &name, call)?)
+}
+
+/// Uses the YAML reader, as saving does, because it reports field paths.
+fn parse<T: DeserializeOwned>(at: &str, value: &Value) -> Result<T, Problem> {
+    yaml::parse("document", &value.to_string()).map(|(parsed, _)| parsed).map_err(|error| Problem {
+        field: format!("{at}.{}", error.path).trim_matches('.').to_owned(),
+        message: error.problem,
+    })
+}
+
+/// The reader stops at its first error, so each step is read on its own.
+fn type_errors(mut document: Value, first: Problem) -> Vec<Problem> {
+    let steps = document.get_mut("steps").map(|steps| std::mem::replace(steps, json!({})));
+    let steps = steps.iter().filter_map(Value::as_object).flatten();
+    let of_steps =
+        steps.filter_map(|(name, step)| parse::<StepDoc>(&format!("steps.{name}"), step).err());
+    let problems: Vec<_> =
+        parse::<FlowDoc>("", &document).err().into_iter().chain(of_steps).collect();
+    if problems.is_empty() { vec![first] } else { problems }
+}

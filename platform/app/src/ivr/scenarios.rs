@@ -1,0 +1,178 @@
+//! Runs a file of scenarios against tenant files, for `yunling flow test`.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use chrono::{DateTime, FixedOffset};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use yunling_domain::Micros;
+use yunling_domain::campaign::Variables;
+use yunling_domain::centre::Routing;
+
+use super::simulator::{self, Call, Input, Simulation};
+use crate::config::directory::compile;
+use crate::config::documents::{DocumentFile, Resource, ResourceKind, references};
+use crate::config::yaml::{self, FieldPath, FileError};
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct ScenarioFile {
+    account: Option<String>,
+    scenarios: Vec<Scenario>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Scenario {
+    name: String,
+    flow: String,
+    at: String,
+    #[serde(default)]
+    caller: String,
+    #[serde(default)]
+    called: String,
+    #[serde(default)]
+    inputs: Vec<Input>,
+    expect: Expectation,
+}
+
+#[derive(Deserialize, Default, PartialEq)]
+#[serde(default, deny_unknown_fields)]
+struct Expectation {
+    state: Option<String>,
+    target: Option<String>,
+    flow: Option<String>,
+    step: Option<String>,
+    steps: Option<Vec<String>>,
+    said: Option<Vec<String>>,
+    variables: Variables,
+}
+
+/// The result of one scenario.
+#[derive(Debug)]
+pub struct Outcome {
+    /// The scenario's name.
+    pub name: String,
+    /// Empty if it passed.
+    pub failures: Vec<FileError>,
+}
+
+/// Runs the scenarios in `text`, the contents of `file`.
+pub fn run(file: &str, text: &str, tenants: &[DocumentFile]) -> Result<Vec<Outcome>, FileError> {
+    let (parsed, outline) = yaml::parse::<ScenarioFile>(file, text)?;
+    let list = FieldPath::root().key("scenarios");
+    if parsed.scenarios.is_empty() {
+        return Err(outline.error_at(&list, "expected at least one scenario"));
+    }
+    let routing = routing(tenants, parsed.account.as_deref())
+        .map_err(|problem| FileError::whole(file, problem))?;
+    let outcomes = parsed.scenarios.into_iter().enumerate().map(|(index, scenario)| {
+        let failures = scenario.failures(&routing, &list.index(index)).into_iter();
+        Outcome {
+            name: scenario.name,
+            failures: failures.map(|(at, problem)| outline.error_at(&at, problem)).collect(),
+        }
+    });
+    Ok(outcomes.collect())
+}
+
+fn routing(tenants: &[DocumentFile], account: Option<&str>) -> Result<Arc<Routing>, String> {
+    use ResourceKind::{Account, Flow, Queue, Schedule};
+
+    let all = tenants.iter().flat_map(|file| &file.resources);
+    let mut accounts: BTreeSet<_> =
+        all.clone().filter(|one| one.kind == Flow).map(|one| one.account.as_str()).collect();
+    accounts.retain(|found| account.is_none_or(|wanted| wanted == *found));
+    match accounts.len() {
+        0 => return Err("the tenant files have no flow for this account".to_owned()),
+        1 => {}
+        _ => return Err(format!("account: expected one of {accounts:?}")),
+    }
+    let own: Vec<&Resource> = all.filter(|one| accounts.contains(one.account.as_str())).collect();
+    let mut routing = Routing { zone: chrono_tz::Asia::Shanghai, ..Routing::default() };
+    for Resource { kind, key, doc, origin, .. } in &own {
+        let (name, invalid) = (key.as_str().into(), |error| format!("{origin}: {error}"));
+        match kind {
+            Flow => drop(routing.flows.insert(name, compile(doc).map_err(invalid)?)),
+            Queue => drop(routing.queues.insert(name, compile(doc).map_err(invalid)?)),
+            Schedule => drop(routing.schedules.insert(name, compile(doc).map_err(invalid)?)),
+            Account => {
+                routing.zone = doc
+                    .get("zone")
+                    .and_then(|zone| zone.as_str()?.parse().ok())
+                    .unwrap_or(routing.zone)
+            }
+            _ => continue,
+        }
+        // Media and agents do not affect the path, and may be managed in the console.
+        for (kind, key) in references(*kind, doc) {
+            if matches!(kind, Flow | Queue | Schedule)
+                && !own.iter().any(|one| one.kind == kind && one.key == key)
+            {
+                return Err(format!("{origin}: the tenant files have no {kind} {key:?}"));
+            }
+        }
+    }
+    Ok(Arc::new(routing))
+}
+
+impl Scenario {
+    fn failures(&self, routing: &Arc<Routing>, path: &FieldPath) -> Vec<(FieldPath, String)> {
+        let invalid = |field, problem: &str| vec![(path.key(field), problem.to_owned())];
+        let Ok(at) = self.at.parse::<DateTime<FixedOffset>>() else {
+            return invalid(
+                "at",
+                "expected a time with an offset, such as 2027-01-04T10:00:00+08:00",
+            );
+        };
+        if !routing.flows.contains_key(self.flow.as_str()) {
+            return invalid("flow", &format!("the tenant files have no flow {:?}", self.flow));
+        }
+        if self.expect == Expectation::default() {
+            return invalid("expect", "expected at least one expectation");
+        }
+        let call = Call {
+            at: Micros(at.timestamp_micros()),
+            caller: &self.caller,
+            called: &self.called,
+            inputs: &self.inputs,
+        };
+        match simulator::run(Arc::clone(routing), &self.flow, call) {
+            Ok(found) => self.expect.mismatches(&found, &path.key("expect")),
+            Err(problem) => vec![(path.clone(), format!("{}: {}", problem.field, problem.message))],
+        }
+    }
+}
+
+impl Expectation {
+    fn mismatches(&self, found: &Simulation, path: &FieldPath) -> Vec<(FieldPath, String)> {
+        let steps: Vec<&str> = found
+            .events
+            .iter()
+            .filter(|event| event.kind == "step")
+            .map(|event| &*event.step)
+            .collect();
+        let prompts = found.events.iter().filter_map(|event| event.say.as_ref());
+        let said: Vec<&str> = prompts
+            .flat_map(|prompt| &prompt.contents)
+            .map(|(content, _)| content.text())
+            .collect();
+        let mut mismatches = Vec::new();
+        let mut check = |at: FieldPath, expected: Value, actual: Value| {
+            if !expected.is_null() && expected != actual {
+                mismatches.push((at, format!("expected {expected}, found {actual}")));
+            }
+        };
+        check(path.key("state"), json!(self.state), json!(found.state));
+        check(path.key("target"), json!(self.target), json!(found.target));
+        check(path.key("flow"), json!(self.flow), json!(found.flow));
+        check(path.key("step"), json!(self.step), json!(found.step));
+        check(path.key("steps"), json!(self.steps), json!(steps));
+        check(path.key("said"), json!(self.said), json!(said));
+        for (name, value) in &self.variables {
+            check(path.key("variables").key(name), json!(value), json!(found.variables.get(name)));
+        }
+        mismatches
+    }
+}

@@ -1,0 +1,56 @@
+//! A flow's saved versions, and rollback.
+
+use serde_json::Value;
+use yunling_domain::AccountId;
+use yunling_domain::error_code::NOT_FOUND;
+use yunling_store::centre::flow_versions::{self, FlowVersion};
+
+use crate::auth::{ReadSettings, WriteSettings};
+use crate::config::documents::ResourceKind;
+use crate::provisioning::resources::{self, Editor, Sent};
+use crate::requests::condition::Condition;
+use crate::{App, AppError, Granted};
+
+/// The kept versions, newest first.
+pub async fn list(
+    app: &App,
+    caller: &Granted<ReadSettings>,
+    flow: &str,
+) -> Result<Vec<FlowVersion>, AppError> {
+    stored(app, caller.account(), flow).await
+}
+
+/// Saves an earlier document as a new version, with the checks and audit entry of any write.
+pub async fn roll_back(
+    app: &App,
+    caller: &Granted<WriteSettings>,
+    flow: &str,
+    version: i64,
+    condition: Condition,
+) -> Result<FlowVersion, AppError> {
+    let found =
+        stored(app, caller.account(), flow).await?.into_iter().find(|one| one.version == version);
+    let Some(Value::Object(document)) = found.map(|one| one.document) else {
+        return Err(AppError::field(
+            NOT_FOUND,
+            "version",
+            format!("the flow has no version {version}"),
+        ));
+    };
+    let (editor, sent) = (Editor::from(caller), Sent::Json(document));
+    let saved =
+        resources::put(app, &editor, ResourceKind::Flow, flow, sent, condition).await?.resource;
+    Ok(FlowVersion {
+        version: saved.version,
+        document: saved.document.into(),
+        created_at: saved.updated_at,
+    })
+}
+
+async fn stored(app: &App, account: &AccountId, flow: &str) -> Result<Vec<FlowVersion>, AppError> {
+    let versions = flow_versions::list(app.store().reader(), account, flow).await?;
+    if versions.is_empty() {
+        return Err(AppError::new(NOT_FOUND).with_detail(format!("there is no flow {flow:?}")));
+    }
+    Ok(versions)
+}

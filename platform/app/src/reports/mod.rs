@@ -1,0 +1,15 @@
+//! Historical queue and agent reports.
+#![expect(missing_docs, reason = "docs/REPORTS.md defines each figure")]
+
+pub mod agents;
+mod metrics;
+pub mod queues;
+mod window;
+
+pub use metrics::Metrics;
+pub use window::{Interval, Window};
+
+/// A CSV cell that is empty for an undefined figure.
+fn cell(value: Option<impl ToString>) -> String {
+    value.map(|value| value.to_string()).unwrap_or_default()
+}

@@ -1,0 +1,113 @@
+//! The queue report.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use yunling_domain::centre::Queue;
+use yunling_domain::{Micros, csv};
+use yunling_store::TimeRange;
+use yunling_store::centre::reports;
+
+use super::{Interval, Metrics, Window, cell};
+use crate::auth::ReadCalls;
+use crate::{App, AppError, Granted};
+
+const HEADER: &str = "queue,start,offered,answered,answeredInTarget,abandoned,shortAbandoned,\
+    diverted,closed,callBacks,maxWaitMs,talkMs,holdMs,wrapUpMs,serviceLevel,abandonRate,\
+    averageSpeedOfAnswerMs,averageHandleMs,targetPercent,targetWithinS,dispositions\r\n";
+
+#[derive(Debug)]
+pub struct Report {
+    pub window: Window,
+    pub total: Metrics,
+    pub queues: BTreeMap<String, Summary>,
+}
+
+#[derive(Debug, Default)]
+pub struct Summary {
+    /// Absent for a deleted queue.
+    pub config: Option<Arc<Queue>>,
+    pub total: Metrics,
+    pub intervals: BTreeMap<Micros, Metrics>,
+    pub dispositions: BTreeMap<String, i64>,
+}
+
+/// Reports on the queues and intervals that had calls.
+pub async fn report(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+    range: TimeRange,
+    interval: Interval,
+    queue: Option<&str>,
+) -> Result<Report, AppError> {
+    let account = caller.account();
+    let window = Window::new(app, account, range, interval)?;
+    let groups =
+        reports::visits(app.store().reader(), account, &window.bounds(interval), queue).await?;
+    let routing = app.directory().routing_of(account);
+    let mut report = Report { window, total: Metrics::default(), queues: BTreeMap::new() };
+    for group in groups {
+        let summary = report.queues.entry(group.queue.clone()).or_insert_with(|| Summary {
+            config: routing.queues.get(group.queue.as_str()).cloned(),
+            ..Summary::default()
+        });
+        report.total.add(&group);
+        summary.total.add(&group);
+        summary.intervals.entry(Micros(group.starts_at)).or_default().add(&group);
+        if let Some(disposition) = group.disposition {
+            *summary.dispositions.entry(disposition).or_default() += group.visits;
+        }
+    }
+    Ok(report)
+}
+
+impl Report {
+    /// One row per queue and interval, and a `total` row per queue.
+    pub fn to_csv(&self) -> String {
+        let mut text = HEADER.to_owned();
+        for (queue, summary) in &self.queues {
+            let target = summary.config.as_ref().map(|queue| queue.service_level);
+            let target =
+                [target.map(|level| level.percent), target.map(|level| level.within_s)].map(cell);
+            let mut push = |start: &str, metrics: &Metrics, dispositions: &str| {
+                let figures = cells(metrics);
+                let figures = figures.iter().chain(&target).map(String::as_str);
+                csv::push_record(
+                    &mut text,
+                    [queue.as_str(), start].into_iter().chain(figures).chain([dispositions]),
+                );
+            };
+            for (start, metrics) in &summary.intervals {
+                push(&start.rfc3339(self.window.zone), metrics, "");
+            }
+            let dispositions: Vec<_> = summary
+                .dispositions
+                .iter()
+                .map(|(name, count)| format!("{name}: {count}"))
+                .collect();
+            push("total", &summary.total, &dispositions.join("; "));
+        }
+        text
+    }
+}
+
+fn cells(metrics: &Metrics) -> Vec<String> {
+    let counts = [
+        metrics.offered,
+        metrics.answered,
+        metrics.answered_in_target,
+        metrics.abandoned,
+        metrics.short_abandoned,
+        metrics.diverted,
+        metrics.closed,
+        metrics.call_backs,
+        metrics.max_wait_ms,
+        metrics.talk_ms,
+        metrics.hold_ms,
+        metrics.wrap_up_ms,
+    ];
+    let ratios = [metrics.service_level(), metrics.abandon_rate()]
+        .map(|ratio| cell(ratio.map(|ratio| format!("{ratio:.4}"))));
+    let averages = [metrics.average_speed_of_answer_ms(), metrics.average_handle_ms()].map(cell);
+    counts.iter().map(i64::to_string).chain(ratios).chain(averages).collect()
+}

@@ -1,0 +1,173 @@
+//! Queue and agent reports.
+
+mod view;
+
+use poem::web::Data;
+use poem_openapi::param::{Path, Query};
+use poem_openapi::payload::Json;
+use poem_openapi::{Enum, OpenApi};
+use yunling_app::App;
+use yunling_app::auth::ReadCalls;
+use yunling_app::reports::{Interval, agents, queues};
+
+use self::view::{AgentHistory, AgentReport, QueueReport};
+use super::Problem;
+use super::caller::Caller;
+use super::csv_file::CsvFile;
+use super::query::{page, range};
+use crate::api::tags::Tags;
+
+/// The length of a report's intervals, in the account's zone.
+#[derive(Debug, Clone, Copy, Enum)]
+#[oai(rename_all = "snake_case")]
+enum ReportInterval {
+    HalfHour,
+    Hour,
+    Day,
+}
+
+fn length(interval: Option<ReportInterval>) -> Interval {
+    match interval {
+        Some(ReportInterval::HalfHour) => Interval::HalfHour,
+        Some(ReportInterval::Hour) | None => Interval::Hour,
+        Some(ReportInterval::Day) => Interval::Day,
+    }
+}
+
+pub(super) struct ReportsApi;
+
+#[OpenApi]
+impl ReportsApi {
+    /// Get the queue report
+    ///
+    /// Service level, abandon rate and handle time by queue and interval. Covers up to 366 days by
+    /// day, and 31 days otherwise. Needs the scope `calls:read`.
+    #[oai(
+        path = "/api/v1/reports/queues",
+        method = "get",
+        operation_id = "getQueueReport",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn get_queue_report(
+        &self,
+        caller: Caller<ReadCalls>,
+        app: Data<&App>,
+        /// The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        since: Query<Option<String>>,
+        /// The exclusive end (RFC 3339). Default: now.
+        until: Query<Option<String>>,
+        /// Default: `hour`.
+        interval: Query<Option<ReportInterval>>,
+        /// Only this queue.
+        queue: Query<Option<String>>,
+    ) -> Result<Json<QueueReport>, Problem> {
+        let range = range(since.0.as_deref(), until.0.as_deref())?;
+        let report =
+            queues::report(&app, &caller.0, range, length(interval.0), queue.0.as_deref()).await?;
+        Ok(Json(report.into()))
+    }
+
+    /// Download the queue report
+    ///
+    /// The queue report as CSV, with the same limits. Needs the scope `calls:read`.
+    #[oai(
+        path = "/api/v1/reports/queues.csv",
+        method = "get",
+        operation_id = "downloadQueueReport",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn download_queue_report(
+        &self,
+        caller: Caller<ReadCalls>,
+        app: Data<&App>,
+        /// The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        since: Query<Option<String>>,
+        /// The exclusive end (RFC 3339). Default: now.
+        until: Query<Option<String>>,
+        /// Default: `hour`.
+        interval: Query<Option<ReportInterval>>,
+        /// Only this queue.
+        queue: Query<Option<String>>,
+    ) -> Result<CsvFile, Problem> {
+        let range = range(since.0.as_deref(), until.0.as_deref())?;
+        let report =
+            queues::report(&app, &caller.0, range, length(interval.0), queue.0.as_deref()).await?;
+        Ok(CsvFile::whole("queues.csv", &report.to_csv()))
+    }
+
+    /// Get the agent report
+    ///
+    /// Calls, handle time and time in each activity, for up to 366 days. Needs the scope `calls:read`.
+    #[oai(
+        path = "/api/v1/reports/agents",
+        method = "get",
+        operation_id = "getAgentReport",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn get_agent_report(
+        &self,
+        caller: Caller<ReadCalls>,
+        app: Data<&App>,
+        /// The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        since: Query<Option<String>>,
+        /// The exclusive end (RFC 3339). Default: now.
+        until: Query<Option<String>>,
+    ) -> Result<Json<AgentReport>, Problem> {
+        let range = range(since.0.as_deref(), until.0.as_deref())?;
+        Ok(Json(agents::report(&app, &caller.0, range).await?.into()))
+    }
+
+    /// Download the agent report
+    ///
+    /// The agent report as CSV, with the same limit. Needs the scope `calls:read`.
+    #[oai(
+        path = "/api/v1/reports/agents.csv",
+        method = "get",
+        operation_id = "downloadAgentReport",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn download_agent_report(
+        &self,
+        caller: Caller<ReadCalls>,
+        app: Data<&App>,
+        /// The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        since: Query<Option<String>>,
+        /// The exclusive end (RFC 3339). Default: now.
+        until: Query<Option<String>>,
+    ) -> Result<CsvFile, Problem> {
+        let range = range(since.0.as_deref(), until.0.as_deref())?;
+        Ok(CsvFile::whole("agents.csv", &agents::report(&app, &caller.0, range).await?.to_csv()))
+    }
+
+    /// List an agent's state history
+    ///
+    /// Newest first. The agent was signed off between periods. Needs the scope `calls:read`.
+    #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
+    #[oai(
+        path = "/api/v1/agents/:agentNumber/history",
+        method = "get",
+        operation_id = "listAgentHistory",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn list_agent_history(
+        &self,
+        caller: Caller<ReadCalls>,
+        app: Data<&App>,
+        /// The agent's number.
+        #[oai(name = "agentNumber")]
+        agent: Path<String>,
+        /// Only periods that lasted beyond this time (RFC 3339).
+        since: Query<Option<String>>,
+        /// Only periods that began before this time (RFC 3339).
+        until: Query<Option<String>>,
+        /// The page size, 1 to 500.
+        limit: Query<Option<u32>>,
+        /// The `nextCursor` of the previous page.
+        cursor: Query<Option<String>>,
+    ) -> Result<Json<AgentHistory>, Problem> {
+        let range = range(since.0.as_deref(), until.0.as_deref())?;
+        let page = page(limit.0, cursor.0.as_deref())?;
+        let found = agents::history(&app, &caller.0, &agent.0, range, &page).await?;
+        Ok(Json(AgentHistory::of(found, app.clock().now())))
+    }
+}

@@ -1,0 +1,161 @@
+//! The voicemail inbox.
+
+use poem::web::Data;
+use poem_openapi::param::{Path, Query};
+use poem_openapi::payload::Json;
+use poem_openapi::{ApiResponse, Object, OpenApi};
+use yunling_app::auth::{ReadRecordings, WriteSettings};
+use yunling_app::voicemail::{self, Message};
+use yunling_app::{App, recordings};
+use yunling_domain::RecordingId;
+
+use super::Problem;
+use super::body::JsonBody;
+use super::caller::Caller;
+use super::query::{page, shown};
+use crate::api::tags::Tags;
+
+/// A message that a caller left.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+struct Voicemail {
+    recording_id: String,
+    conversation_id: String,
+    application: String,
+    /// Empty if withheld. A masked number is shown in full only with the scope `numbers:read`.
+    caller: String,
+    called: String,
+    flow: String,
+    step: String,
+    created_at: String,
+    /// Absent while it is unheard.
+    #[oai(skip_serializing_if_is_none)]
+    heard_at: Option<String>,
+    duration_ms: u64,
+    /// A signed link to the audio, which expires.
+    url: String,
+}
+
+impl Voicemail {
+    fn of(app: &App, Message { voicemail, recording }: Message) -> Self {
+        let origin = voicemail.origin;
+        Self {
+            recording_id: voicemail.id.to_string(),
+            conversation_id: origin.conversation.to_string(),
+            application: recording.begun.application.to_string(),
+            caller: origin.caller,
+            called: origin.called,
+            flow: origin.flow,
+            step: origin.step,
+            created_at: shown(voicemail.created_at),
+            heard_at: voicemail.heard_at.map(shown),
+            duration_ms: recording.duration_ms,
+            url: recordings::fresh_link(app, &recording),
+        }
+    }
+}
+
+/// A page of the inbox.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+struct VoicemailPage {
+    voicemails: Vec<Voicemail>,
+    /// The number of unheard messages in the whole inbox.
+    unheard: i64,
+    /// Absent on the last page.
+    #[oai(skip_serializing_if_is_none)]
+    next_cursor: Option<String>,
+}
+
+/// A message's new state.
+#[derive(Debug, Object)]
+#[oai(deny_unknown_fields)]
+struct VoicemailUpdate {
+    heard: bool,
+}
+
+#[derive(ApiResponse)]
+enum DeletedAnswer {
+    /// The message and its audio were deleted.
+    #[oai(status = 204)]
+    Deleted,
+}
+
+pub(super) struct VoicemailsApi;
+
+#[OpenApi]
+impl VoicemailsApi {
+    /// List voicemail
+    ///
+    /// Newest first. Needs the scope `recordings:read`.
+    #[oai(
+        path = "/api/v1/voicemails",
+        method = "get",
+        operation_id = "listVoicemails",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn list_voicemails(
+        &self,
+        caller: Caller<ReadRecordings>,
+        app: Data<&App>,
+        /// Only unheard messages.
+        unheard: Query<Option<bool>>,
+        /// The page size, 1 to 500.
+        limit: Query<Option<u32>>,
+        /// The `nextCursor` of the previous page.
+        cursor: Query<Option<String>>,
+    ) -> Result<Json<VoicemailPage>, Problem> {
+        let page = page(limit.0, cursor.0.as_deref())?;
+        let (found, unheard) =
+            voicemail::list(&app, &caller.0, unheard.0 == Some(true), &page).await?;
+        Ok(Json(VoicemailPage {
+            voicemails: found.rows.into_iter().map(|one| Voicemail::of(&app, one)).collect(),
+            unheard,
+            next_cursor: found.next.map(|cursor| cursor.encode()),
+        }))
+    }
+
+    /// Mark a voicemail as heard or unheard
+    ///
+    /// The mark is shared by the account's users. Needs the scope `recordings:read`.
+    #[oai(
+        path = "/api/v1/voicemails/:recordingId",
+        method = "put",
+        operation_id = "updateVoicemail",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn update_voicemail(
+        &self,
+        caller: Caller<ReadRecordings>,
+        app: Data<&App>,
+        /// The message's recording.
+        #[oai(name = "recordingId")]
+        id: Path<String>,
+        body: JsonBody<VoicemailUpdate>,
+    ) -> Result<Json<Voicemail>, Problem> {
+        let message =
+            voicemail::set_heard(&app, &caller.0, RecordingId::new(id.0), body.0.heard).await?;
+        Ok(Json(Voicemail::of(&app, message)))
+    }
+
+    /// Delete a voicemail
+    ///
+    /// Also deletes its audio. Needs the scope `settings:write`.
+    #[oai(
+        path = "/api/v1/voicemails/:recordingId",
+        method = "delete",
+        operation_id = "deleteVoicemail",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn delete_voicemail(
+        &self,
+        caller: Caller<WriteSettings>,
+        app: Data<&App>,
+        /// The message's recording.
+        #[oai(name = "recordingId")]
+        id: Path<String>,
+    ) -> Result<DeletedAnswer, Problem> {
+        voicemail::delete(&app, &caller.0, &RecordingId::new(id.0)).await?;
+        Ok(DeletedAnswer::Deleted)
+    }
+}

@@ -1,0 +1,162 @@
+//! Aggregates for queue and agent reports. Sums are cast because PostgreSQL widens them to NUMERIC.
+#![expect(missing_docs, reason = "docs/REPORTS.md defines each figure")]
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use sea_orm::{ConnectionTrait, FromQueryResult};
+use serde_json::Value;
+use yunling_domain::{AccountId, Micros};
+
+use crate::backend::values;
+use crate::{Cursor, Page, PageRequest, StoreError, TimeRange, backend};
+
+const SHORT_WAIT_MS: i64 = 5_000;
+const HANDLE_SUMS: &str = "CAST(SUM(talk_ms) AS BIGINT) AS talk_ms, \
+    CAST(SUM(hold_ms) AS BIGINT) AS hold_ms, CAST(SUM(wrap_up_ms) AS BIGINT) AS wrap_up_ms";
+
+/// The visits with the same queue, interval, outcome and disposition.
+#[derive(Debug, FromQueryResult)]
+pub struct VisitGroup {
+    pub queue: String,
+    pub starts_at: i64,
+    pub outcome: String,
+    pub disposition: Option<String>,
+    pub visits: i64,
+    pub in_target: i64,
+    pub short_waits: i64,
+    pub wait_ms: i64,
+    pub max_wait_ms: i64,
+    pub talk_ms: i64,
+    pub hold_ms: i64,
+    pub wrap_up_ms: i64,
+}
+
+/// Groups the visits that began between consecutive `bounds`. Waiting callers are left out.
+pub async fn visits(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    bounds: &[Micros],
+    queue: Option<&str>,
+) -> Result<Vec<VisitGroup>, StoreError> {
+    let spans = bounds.windows(2).map(|pair| [pair[0].0.into(), pair[1].0.into()]);
+    let (spans, mut values) = backend::rows(spans, &[0_i64.into(), 0_i64.into()]);
+    values.extend(values![account.as_str(), queue]);
+    // CROSS JOIN makes SQLite use the index for each span.
+    let sql = format!(
+        "WITH span (starts_at, ends_at) AS (VALUES {spans}) \
+         SELECT queue, starts_at, outcome, disposition, COUNT(*) AS visits, \
+         COUNT(*) FILTER (WHERE wait_ms <= within_s * 1000) AS in_target, \
+         COUNT(*) FILTER (WHERE wait_ms < {SHORT_WAIT_MS}) AS short_waits, \
+         CAST(SUM(wait_ms) AS BIGINT) AS wait_ms, MAX(wait_ms) AS max_wait_ms, {HANDLE_SUMS} \
+         FROM span CROSS JOIN queue_visit \
+         WHERE account = ? AND entered_at >= starts_at AND entered_at < ends_at \
+         AND outcome IS NOT NULL AND queue = COALESCE(?, queue) \
+         GROUP BY queue, starts_at, outcome, disposition"
+    );
+    let statement = backend::statement(connection.get_database_backend(), &sql, values);
+    Ok(VisitGroup::find_by_statement(statement).all(connection).await?)
+}
+
+#[derive(Debug, Default)]
+pub struct AgentTotals {
+    pub calls: i64,
+    pub missed: i64,
+    pub queue_calls: i64,
+    pub talk_ms: i64,
+    pub hold_ms: i64,
+    pub wrap_up_ms: i64,
+    pub activity_ms: BTreeMap<String, i64>,
+}
+
+/// The totals of each agent who was active in `range`. An open period counts until `now`.
+pub async fn agents(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    range: &Range<Micros>,
+    now: Micros,
+) -> Result<BTreeMap<String, AgentTotals>, StoreError> {
+    let (account, since, until) = (account.as_str(), range.start.0, range.end.0);
+    let mut agents = BTreeMap::<String, AgentTotals>::new();
+
+    // Click-to-call legs have no role.
+    let sql = "SELECT agent, \
+        COUNT(*) FILTER (WHERE answered_at IS NOT NULL AND COALESCE(role, 'handler') = 'handler'), \
+        COUNT(*) FILTER (WHERE role = 'offered' AND (cause IN ('no-answer', 'time-out') \
+            OR hangup_reason = 'requested' AND answered_at IS NULL AND queue IS NOT NULL \
+            OR sip_code = 603 OR ring_at IS NOT NULL AND sip_code >= 400 AND sip_code <> 487)) \
+        FROM \"call\" WHERE account = ? AND started_at >= ? AND started_at < ? \
+        AND agent IS NOT NULL GROUP BY agent";
+    for (agent, calls, missed) in
+        backend::query(connection, sql, values![account, since, until]).await?
+    {
+        agents.insert(agent, AgentTotals { calls, missed, ..AgentTotals::default() });
+    }
+
+    let sql = format!(
+        "SELECT agent, COUNT(*), {HANDLE_SUMS} FROM queue_visit \
+         WHERE account = ? AND entered_at >= ? AND entered_at < ? \
+         AND outcome = 'answered' AND agent IS NOT NULL GROUP BY agent"
+    );
+    for (agent, calls, talk, hold, wrap_up) in
+        backend::query(connection, &sql, values![account, since, until]).await?
+    {
+        let totals = agents.entry(agent).or_default();
+        (totals.queue_calls, totals.talk_ms, totals.hold_ms, totals.wrap_up_ms) =
+            (calls, talk, hold, wrap_up);
+    }
+
+    let until = until.min(now.0).max(since);
+    let sql = "SELECT agent, activity, CAST(SUM(CASE WHEN ended_at < ? THEN ended_at ELSE ? END \
+        - CASE WHEN started_at > ? THEN started_at ELSE ? END) AS BIGINT) / 1000 \
+        FROM agent_period WHERE account = ? AND started_at < ? \
+        AND (ended_at > ? OR ended_at IS NULL) GROUP BY agent, activity";
+    let values = values![until, until, since, since, account, until, since];
+    for (agent, activity, ms) in backend::query(connection, sql, values).await? {
+        agents.entry(agent).or_default().activity_ms.insert(activity, ms);
+    }
+    Ok(agents)
+}
+
+/// A stretch of time that an agent spent in one activity.
+#[derive(Debug)]
+pub struct Period {
+    id: i64,
+    pub activity: String,
+    pub pause_cause: Option<String>,
+    pub started_at: Micros,
+    pub ended_at: Option<Micros>,
+}
+
+/// A page of the periods that overlap `range`, newest first.
+pub async fn history(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    agent: &str,
+    range: TimeRange,
+    page: &PageRequest,
+) -> Result<Page<Period>, StoreError> {
+    type Row = (i64, String, Option<Value>, i64, Option<i64>);
+    let (at, id) = match &page.after {
+        Some(after) => (after.at.0, after.id.parse().map_err(|_| StoreError::BadCursor)?),
+        None => (range.to.map_or(i64::MAX, |until| until.0), 0_i64),
+    };
+    let sql = format!(
+        "SELECT id, activity, sign_in, started_at, ended_at FROM agent_period \
+         WHERE account = ? AND agent = ? AND (started_at, id) < (?, ?) \
+         AND (ended_at > ? OR ended_at IS NULL) ORDER BY started_at DESC, id DESC LIMIT {}",
+        page.rows() + 1
+    );
+    let values = values![account.as_str(), agent, at, id, range.from.unwrap_or_default().0];
+    let read = |(id, activity, sign_in, started_at, ended_at): Row| Period {
+        id,
+        pause_cause: sign_in
+            .filter(|_| activity == "paused")
+            .and_then(|state| state["pause"].as_str().map(str::to_owned)),
+        activity,
+        started_at: Micros(started_at),
+        ended_at: ended_at.map(Micros),
+    };
+    let rows = backend::query(connection, &sql, values).await?.into_iter().map(read).collect();
+    Ok(Page::cut(rows, page, |row: &Period| Cursor { at: row.started_at, id: row.id.to_string() }))
+}
