@@ -249,3 +249,35 @@ async fn one_leg_is_recorded_several_times() {
         assert!(file.metadata().unwrap().len() > 3_200);
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_trunk_is_matched_by_its_resolved_name() {
+    let rig = Rig::start().await;
+    let mut carrier = UserAgent::udp(&rig, "127.0.0.1");
+    let mut plan = trunk("named", carrier.address.port());
+    plan.peer.host = "localhost".into();
+    rig.switch.keep_trunks(vec![plan]);
+    wait_for(|| {
+        std::thread::sleep(Duration::from_millis(20));
+        carrier.send("INVITE", 1, "", SDP);
+        carrier.recv("").starts_with("SIP/2.0 100").then_some(())
+    });
+    assert_eq!(rig.incoming().source, Source::Trunks(vec!["named".into()]));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_listed_source_has_no_flood_limit_but_pending_invites_are_bounded() {
+    let mut config = config();
+    config.timers.second = Duration::from_secs(60);
+    let rig = Rig::with(config).await;
+    let mut carrier = UserAgent::udp(&rig, "127.0.1.7");
+    rig.switch.keep_trunks(vec![TrunkPlan {
+        accept_from: vec![([127, 0, 1, 1].into(), 24)],
+        ..trunk("a", 9)
+    }]);
+    for status in std::iter::repeat_n(100, 2_048).chain([503]) {
+        carrier.new_call();
+        carrier.send("INVITE", 1, "", SDP);
+        carrier.expect(status, "1 INVITE");
+    }
+}
