@@ -17,7 +17,12 @@ struct Room {
 const IMPURE: &[&str] = &["tokio", "sea-orm", "sqlx", "poem", "reqwest", "rand", "getrandom"];
 
 const ROOMS: &[Room] = &[
-    Room { name: "yunling-domain", imports: &[], tests_import: &[], never_links: IMPURE },
+    Room {
+        name: "yunling-domain",
+        imports: &[],
+        tests_import: &["yunling-fuzz"],
+        never_links: IMPURE,
+    },
     Room { name: "yunling-switch-contract", imports: &[], tests_import: &[], never_links: IMPURE },
     Room {
         name: "yunling-switch",

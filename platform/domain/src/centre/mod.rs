@@ -14,3 +14,6 @@ pub use config::{
 };
 pub use flow::{Flow, Step};
 pub use schedule::{Opening, Schedule};
+
+#[cfg(test)]
+mod fuzzing;

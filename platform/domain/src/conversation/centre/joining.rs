@@ -118,7 +118,10 @@ impl Centre {
         };
         let party = self.add_leg(target, info, None, core);
         let subtype = if is_keypad || is_browser { Subtype::Customer } else { Subtype::Agent };
-        let own = Some(Subject { has_rung: is_browser, ..Subject::new(party, subtype, None) });
+        let own = Some(Subject {
+            has_rung: is_keypad || is_browser,
+            ..Subject::new(party, subtype, None)
+        });
         self.members.push(Member { own, ..Member::new(party, Part::Owner, Some(assignment)) });
         // Answering first lets the agent hear the carrier's announcements.
         if is_keypad {

@@ -355,3 +355,6 @@ impl Centre {
         core.end(why);
     }
 }
+
+#[cfg(test)]
+mod tests;

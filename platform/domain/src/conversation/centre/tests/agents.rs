@@ -1,0 +1,108 @@
+//! The fields of an agent, and status events.
+
+use super::*;
+
+#[test]
+fn each_status_change_emits_one_event() {
+    let mut rig = Rig::queue(json!({}), json!({"a": {}}));
+    for (op, event) in [
+        ("pause pauseCause=lunch", "pause:lunch"),
+        ("ready", "ready"),
+        ("logout", "logout"),
+        ("login workStatus=2", "login"),
+    ] {
+        rig.op("a", op).op("a", op).got("a", event);
+    }
+    rig.is("a", Activity::Paused).op("a", "logout");
+    for op in ["ready", "pause", "callOut userNumber=13800100001"] {
+        assert_eq!(rig.try_op("a", op), Err(Refused::SignedOff));
+    }
+}
+
+#[test]
+fn wrap_up_ends_in_ready_or_in_an_earlier_pause() {
+    let mut rig = Rig::talking(json!({"wrap_up_s": 5}));
+    rig.bye("c0").op("a", "login").after(4).got("a", "completed/2 completed:5");
+    assert_eq!(rig.after(1).got("a", "autoReady").wrap_ups_ms, [5_000]);
+    let mut rig = Rig::talking(json!({"wrap_up_s": 5}));
+    rig.op("a", "pause").bye("c0").after(5).got("a", "pause completed/2 completed:5 pause");
+}
+
+#[test]
+fn the_agent_can_end_wrap_up_early() {
+    for (op, events) in [
+        ("ready", "ready"),
+        ("pause", "pause"),
+        ("logout", "logout"),
+        ("callOut userNumber=13800100001", "initiated/2 autoReady"),
+    ] {
+        let mut rig = Rig::talking(json!({"wrap_up_s": 5}));
+        rig.bye("c0").got("a", "completed/2 completed:5").after(2).op("a", op);
+        assert_eq!(rig.after(5).got("a", events).wrap_ups_ms, [2_000]);
+    }
+}
+
+#[test]
+fn a_direct_call_ends_wrap_up_only_if_it_is_answered() {
+    let mut rig = Rig::talking(json!({"wrap_up_s": 5}));
+    rig.bye("c0").call("a").bye("c1").is("a", Activity::WrapUp);
+    assert_eq!(rig.after(2).call("a").answer("a").wrap_ups_ms, [2_000]);
+}
+
+#[test]
+fn wrap_up_without_a_queue_is_the_agents_longest() {
+    let mut rig = Rig::queue(json!({"wrap_up_s": 7}), json!({"a": {"queues": {"q": 1, "r": 1}}}));
+    rig.call("r").answer("a").bye("a").got("a", "up/2 completed/2");
+    rig.call("a").answer("a").bye("a").got("a", "up/2 completed/2 completed:7");
+}
+
+#[test]
+fn an_agent_serves_only_their_applications() {
+    let agents = json!({"a": {"applications": ["other"]}, "b": {"applications": ["app"]}});
+    Rig::queue(json!({}), agents).call("q").call("q").rings("b:0");
+}
+
+#[test]
+fn the_sign_in_chooses_the_phone() {
+    let mut rig = Rig::queue(json!({}), json!({"a": {}, "b": {"pstn_number": null}}));
+    assert_eq!(rig.try_op("b", "login phoneType=2"), Err(Refused::NoPhone));
+    rig.op("a", "login phoneType=2").call("a").call("b");
+    let to = crate::Number::parse_voice("13900100001").unwrap();
+    assert_eq!(rig.phone("a").target, Target::Number { to, by: None });
+    assert_eq!(rig.phone("b").target, Target::Phone { auto_answer: false });
+}
+
+#[test]
+fn an_off_duty_agent_is_busy_in_any_call_and_skipped_for_60_s_after_a_miss() {
+    let mut rig = Rig::queue(json!({}), json!({"a": {"reached_off_duty": true}}));
+    let click_to_call = ConversationId::new("ctc");
+    rig.op("a", "logout");
+    rig.acd.request(&click_to_call, Request::Occupy("a".into()), rig.now);
+    rig.call("q").rings("");
+    rig.acd.request(&click_to_call, Request::Ended, rig.now);
+    assert!(matches!(rig.after(1).phone("a").target, Target::Number { .. }));
+    rig.reject("a", 603).after(59).is("a", Activity::Ready).after(1).rings("a:0");
+}
+
+#[test]
+fn a_web_phone_without_a_page_is_skipped_and_then_paused() {
+    let mut rig = Rig::queue(json!({}), json!({"a": {"phone": "browser"}}));
+    rig.acd.set_page_attached("a", false, rig.now);
+    rig.call("q").after(9).got("a", "").after(1).got("a", "pause:unreachable");
+    assert_eq!(rig.try_op("a", "login"), Err(Refused::NoPhone));
+}
+
+#[test]
+fn a_sip_phone_with_auto_answer_waits_for_bridge() {
+    let mut rig = Rig::queue(json!({"ring_s": 5}), json!({"a": {"auto_answer": true}}));
+    rig.call("q").answer("a").hears("a=Beep").after(2).hears("c0=RingbackTone, a=");
+    rig.op("a", "bridge").after(9).hears("c0=a").bye("c0").got("a", "up/2° answered/2 completed/2");
+    rig.after(1).call("q").answer("a").after(5).got("a", "up/2° failed/2:time-out pause:missed");
+}
+
+#[test]
+fn a_web_phone_with_auto_answer_connects_after_a_tone() {
+    let mut rig = Rig::queue(json!({}), json!({"a": {"auto_answer": true, "phone": "browser"}}));
+    assert_eq!(rig.call("q").phone("a").target, Target::Phone { auto_answer: true });
+    rig.answer("a").hears("a=Beep").after(1).hears("a=c0").got("a", "up/2");
+}

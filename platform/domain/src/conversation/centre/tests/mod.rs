@@ -1,0 +1,20 @@
+//! Contact-centre calls against a real ACD, on simulated time.
+#![expect(clippy::unwrap_used, reason = "tests")]
+
+mod agents;
+mod calls;
+mod flows;
+mod known_failures;
+mod properties;
+mod queues;
+mod rig;
+mod runtime;
+
+use serde_json::{Value, json};
+
+use self::rig::{CUSTOMER, OUTSIDE, Rig, say, to};
+use super::{Command, Effect, Message, Origin, Target};
+use crate::centre::acd::{Activity, Exit, Outbound, Request, Ticket};
+use crate::centre::operation::{CallControl, Refused};
+use crate::conversation::{HangUpWhy, Input, LegInput, Output, Party, PlayEnd};
+use crate::{ConversationId, EndKind, Micros, Termination};

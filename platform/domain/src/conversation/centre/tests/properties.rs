@@ -1,0 +1,207 @@
+//! Random traffic. The rig itself checks that no agent has two calls, every leg ends, each command
+//! gets one reply, and each agent's events end with one `idle`.
+
+use proptest::prelude::{ProptestConfig, any, prop, proptest};
+use proptest::test_runner::RngSeed;
+
+use super::*;
+use crate::conversation::CallStatus;
+
+const AGENTS: [&str; 4] = ["a", "b", "d", "s"];
+const PLACES: [&str; 8] = ["q", "q", "r", "f", "a", "b", "s", OUTSIDE];
+const STRATEGIES: [&str; 5] =
+    ["longest_idle", "round_robin", "fewest_calls", "best_skilled", "ring_all"];
+const CONTROLS: [&str; 16] = [
+    "hangup",
+    "bridge",
+    "holdCall",
+    "retrieveCall",
+    "mute",
+    "consultCancel",
+    "consultComplete",
+    "conference",
+    "transfer queue=q",
+    "transfer flow=f",
+    "transfer agentNo=b",
+    "transfer number=13800100002",
+    "consult agentNo=s",
+    "consult agentNo=d",
+    "consult number=13800100002",
+    "sendDtmf digits=1",
+];
+const OPERATIONS: [&str; 10] = [
+    "login",
+    "logout",
+    "ready",
+    "pause",
+    "callOut userNumber=13800100001",
+    "callOut userNumber=q",
+    "monitor agentNo=a",
+    "whisper agentNo=b",
+    "barge agentNo=a",
+    "barge agentNo=d",
+];
+
+fn pick<T: Copy>(items: &[T], dice: u8) -> T {
+    items[usize::from(dice) % items.len()]
+}
+
+fn centre(strategy: u8) -> Rig {
+    Rig::new(json!({
+        "queues": {
+            "q": {
+                "strategy": pick(&STRATEGIES, strategy), "ring_s": 5, "pause_after_missed": 3,
+                "call_back": {"after_s": 0, "say": say("offer"), "key": "1"},
+                "max_waiting": 3, "when_full": {"queue": "r"}, "when_nobody": {"agent": "s"},
+            },
+            "r": {
+                "welcome": say("hello"), "agent_hears": say("sales"), "wrap_up_s": 2,
+                "max_wait_s": 4, "when_late": {"flow": "f"},
+            },
+        },
+        "flows": {"f": {"steps": {
+            "start": {"play": {"say": say("hello"), "next": "ring"}},
+            "ring": {"transfer": {"to": {"agent": "b"}, "ring_s": 5, "otherwise": "wait"}},
+            "wait": {"queue": {"queue": "q"}},
+        }}},
+        "agents": {
+            "a": {"queues": {"q": 1, "r": 1}},
+            "b": {"auto_answer": true},
+            "d": {"phone": "browser", "auto_answer": true, "queues": {"q": 1, "r": 2}},
+            "s": {"reached_off_duty": true, "queues": {}},
+        },
+    }))
+}
+
+fn step(rig: &mut Rig, (kind, who, what): (u8, u8, u8)) {
+    let live: Vec<_> = rig.phones.iter().filter(|phone| phone.is_live()).collect();
+    if live.is_empty() || kind == 0 {
+        rig.call(pick(&PLACES, what));
+        return;
+    }
+    let (phone, agent) = (pick(&live, who), pick(&AGENTS, who));
+    let (call, party) = (phone.call, phone.party);
+    let actor = AGENTS.into_iter().find(|agent| *agent == phone.name).unwrap_or(agent);
+    let place = to(pick(&PLACES, what));
+    match kind {
+        1 => rig.is_lagging = what < 100,
+        2 => (0..what / 4).for_each(|_| rig.tick()),
+        3..=4 => _ = rig.try_op(agent, pick(&OPERATIONS, what)),
+        5..=10 => _ = rig.try_op(actor, pick(&CONTROLS, what)),
+        11 => {
+            rig.input(call, Input::Centre(Message::PhoneHold(party, what < 200).into()));
+            _ = rig.command(actor, actor, Command::SecondLine(place));
+        }
+        12 => {
+            let control = if what < 128 {
+                CallControl::Transfer(place)
+            } else {
+                CallControl::ConsultComplete
+            };
+            rig.input(call, Input::Centre(Message::Refer(party, Some(control)).into()));
+        }
+        13..=14 => {
+            let input = match what % 6 {
+                0 => rig::RINGING,
+                1 => LegInput::Dtmf('1'),
+                2 => LegInput::MediaLost { silent_ms: 30_000 },
+                _ if phone.status == CallStatus::Answered => {
+                    LegInput::Ended(Termination::new(EndKind::RemoteBye))
+                }
+                _ => LegInput::Ended(Termination::rejected(pick(&[486, 603], what))),
+            };
+            rig.input(call, Input::Leg(party, input));
+        }
+        15 if what < 32 => _ = rig.queue_call(),
+        15 if rig.acd.agent(agent).unwrap().conversation.is_none() => {
+            _ = rig.keypad(agent, pick(&PLACES, what))
+        }
+        _ if rig.ringing().is_empty() => rig.tick(),
+        _ => {
+            let phone = pick(&rig.ringing(), who);
+            rig.input(phone.call, Input::Leg(phone.party, LegInput::Answered));
+        }
+    }
+}
+
+/// The ACD has every waiting caller, and every other customer has company or hears something.
+fn assert_nobody_is_lost(rig: &Rig) {
+    let visits = rig.calls.iter().flat_map(|call| call.visits.values());
+    let queued: usize = rig.acd.queues(rig.now).iter().map(|queue| queue.waiting).sum();
+    assert_eq!(visits.filter(|visit| visit.exit.is_none()).count(), queued);
+    for (index, call) in rig.calls.iter().enumerate() {
+        let live: Vec<_> =
+            rig.phones.iter().filter(|one| one.call == index && one.is_live()).collect();
+        assert_eq!(live.is_empty(), call.machine.is_over());
+        if let [alone] = live[..]
+            && alone.status == CallStatus::Answered
+        {
+            let is_waiting = call.visits.values().any(|visit| visit.exit.is_none());
+            assert!(alone.playing.as_ref().is_some_and(|(_, _, end)| is_waiting || end.is_some()));
+        }
+    }
+}
+
+/// Makes the agents answer until the queues are empty.
+fn assert_queues_drain(rig: &mut Rig) {
+    rig.is_lagging = false;
+    for _ in 0..100 {
+        rig.wait(2);
+        if rig.acd.queues(rig.now).iter().all(|queue| queue.waiting + queue.to_dial == 0) {
+            return;
+        }
+        for agent in AGENTS {
+            for op in ["bridge", "hangup", "login"] {
+                _ = rig.try_op(agent, op);
+            }
+        }
+        rig.wait(1);
+        while let Some(phone) = rig.ringing().pop() {
+            rig.input(phone.call, Input::Leg(phone.party, LegInput::Answered));
+        }
+    }
+    panic!("callers are stuck: {:?}", rig.acd);
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+    #[test]
+    fn random_commands_and_races_lose_no_caller(
+        strategy in any::<u8>(),
+        steps in prop::collection::vec((0..21_u8, any::<u8>(), any::<u8>()), 1..150),
+    ) {
+        let mut rig = centre(strategy);
+        for one in steps {
+            step(&mut rig, one);
+            if rig.in_flight.is_empty() {
+                assert_nobody_is_lost(&rig);
+            }
+        }
+        assert_queues_drain(&mut rig);
+    }
+
+    #[test]
+    fn callers_are_served_by_priority_and_then_in_order(
+        strategy in any::<u8>(),
+        callers in prop::collection::vec(any::<(bool, bool)>(), 1..8),
+    ) {
+        let mut rig = Rig::new(json!({
+            "queues": {"q": {"strategy": pick(&STRATEGIES, strategy)}},
+            "flows": {"f": {"steps": {"start": {"queue": {"queue": "q", "priority": 9}}}}},
+            "agents": {"a": {}},
+        }));
+        rig.op("a", "pause");
+        for (is_urgent, _) in &callers {
+            rig.call(if *is_urgent { "f" } else { "q" }).tick();
+        }
+        let mut order: Vec<_> = callers.into_iter().enumerate().collect();
+        order.sort_by_key(|(_, (is_urgent, _))| !is_urgent);
+        for (call, (_, is_missed_once)) in order {
+            if is_missed_once {
+                rig.op("a", "ready").after(1).reject("a", 603);
+            }
+            rig.op("a", "ready").after(1).rings(&format!("a:{call}")).answer("a").bye("a");
+        }
+    }
+}

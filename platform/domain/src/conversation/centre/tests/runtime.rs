@@ -1,0 +1,265 @@
+//! Performs outputs as the runtime does, and checks the invariants of every call.
+
+use std::collections::BTreeMap;
+
+use super::*;
+use crate::centre::acd;
+use crate::conversation::centre::{AgentEvent, Visit};
+use crate::conversation::{CallStatus, Conversation, Segment, Timer};
+
+/// The length of every prompt and beep.
+const PLAY_MS: i64 = 1_000;
+
+pub(super) struct Call {
+    pub(super) id: ConversationId,
+    pub(super) machine: Conversation,
+    pub(super) timers: BTreeMap<Timer, Micros>,
+    pub(super) outputs: Vec<Output>,
+    pub(super) visits: BTreeMap<u16, Visit>,
+    pub(super) is_recording: bool,
+}
+
+pub(super) struct Phone {
+    pub(super) name: String,
+    pub(super) call: usize,
+    pub(super) party: Party,
+    pub(super) target: Target,
+    pub(super) status: CallStatus,
+    pub(super) hung_up: Option<HangUpWhy>,
+    pub(super) listens_to: Vec<Party>,
+    /// The play's number, its text and its end.
+    pub(super) playing: Option<(u32, String, Option<Micros>)>,
+}
+
+impl Phone {
+    pub(super) fn is_live(&self) -> bool {
+        self.status != CallStatus::Completed && self.hung_up.is_none()
+    }
+}
+
+impl Rig {
+    pub(super) fn input(&mut self, call: usize, input: Input) {
+        self.feed(call, input);
+        self.flush();
+    }
+
+    /// Settles the ACD, and delivers what is in flight unless the rig lags.
+    pub(super) fn flush(&mut self) {
+        self.settle();
+        while !self.is_lagging
+            && let Some((call, input)) = self.in_flight.pop_front()
+        {
+            self.feed(call, input);
+        }
+    }
+
+    pub(super) fn wait(&mut self, seconds: u32) {
+        (0..seconds * 10).for_each(|_| self.tick());
+    }
+
+    pub(super) fn tick(&mut self) {
+        self.now = self.now.plus_ms(100);
+        for phone in &mut self.phones {
+            if let Some((play, ..)) =
+                phone.playing.take_if(|play| play.2.is_some_and(|at| at <= self.now))
+            {
+                let input = LegInput::PlayFinished { play, end: PlayEnd::Completed };
+                self.in_flight.push_back((phone.call, Input::Leg(phone.party, input)));
+            }
+        }
+        for (index, call) in self.calls.iter_mut().enumerate() {
+            let due = call.timers.extract_if(.., |_, at| *at <= self.now);
+            self.in_flight.extend(due.map(|(timer, _)| (index, Input::Timer(timer))));
+        }
+        self.flush();
+    }
+
+    fn settle(&mut self) {
+        for effect in self.acd.settle(self.now) {
+            match effect {
+                acd::Effect::Notify(id, notice) => {
+                    let call = self.calls.iter().position(|call| call.id == id).unwrap();
+                    self.in_flight.push_back((call, Input::Centre(Message::Acd(notice).into())));
+                }
+                acd::Effect::Dial(id) => {
+                    let origin = self.to_dial.remove(&id).expect("dialled once");
+                    let call = self.create(id, origin);
+                    self.in_flight.push_back((call, Input::Start));
+                }
+                acd::Effect::Status(agent, event) => {
+                    let detail =
+                        event.wrap_up_s.map(|seconds| seconds.to_string()).or(event.sign_in.pause);
+                    self.note(&agent, format!("{}:{}", event.name, detail.unwrap_or_default()));
+                }
+                acd::Effect::WrappedUp { ms, .. } => self.wrap_ups_ms.push(ms),
+                acd::Effect::Changed { .. } => {}
+            }
+        }
+    }
+
+    fn note(&mut self, agent: &str, event: String) {
+        self.events.entry(agent.into()).or_default().push(event.trim_end_matches(':').into());
+    }
+
+    fn leg(&mut self, call: usize, party: Party) -> &mut Phone {
+        let leg = self.phones.iter_mut().find(|phone| (phone.call, phone.party) == (call, party));
+        leg.filter(|leg| leg.status != CallStatus::Completed).expect("a leg that has not ended")
+    }
+
+    fn feed(&mut self, call: usize, input: Input) {
+        let mut next = Some(input);
+        while let Some(input) = next.take().filter(|_| !self.calls[call].machine.is_over()) {
+            for output in self.calls[call].machine.handle(self.now, input) {
+                self.calls[call].outputs.push(output.clone());
+                if let Some(answer) = self.perform(call, output) {
+                    assert_eq!(next.replace(Input::Centre(answer.into())), None);
+                }
+            }
+            self.settle();
+        }
+    }
+
+    fn perform(&mut self, call: usize, output: Output) -> Option<Message> {
+        let state = &mut self.calls[call];
+        match output {
+            Output::Centre(effect) => return self.perform_effect(call, *effect),
+            Output::Arm { timer, after_ms } => {
+                state.timers.insert(timer, self.now.plus_ms(after_ms.into()));
+            }
+            Output::Disarm(timer) => {
+                state.timers.remove(&timer);
+            }
+            Output::StartRecording => state.is_recording = true,
+            Output::StopRecording => state.is_recording = false,
+            Output::Dial { party, .. } => {
+                self.in_flight.push_back((call, Input::Leg(party, LegInput::Trying)))
+            }
+            Output::Status { party, status, .. } => self.leg(call, party).status = status,
+            Output::Listen { party, to } => self.leg(call, party).listens_to = to,
+            Output::StopPlay { party, .. } => self.leg(call, party).playing = None,
+            Output::Play { party, play, what } => {
+                let text = match what {
+                    Segment::Prompt | Segment::QueueMusic => self.loaded.take().unwrap(),
+                    _ => format!("{what:?}"),
+                };
+                let end = (!what.repeats()).then(|| self.now.plus_ms(PLAY_MS));
+                self.leg(call, party).playing = Some((play, text, end));
+            }
+            Output::HangUp { party, why } => {
+                let leg = self.leg(call, party);
+                leg.hung_up = Some(why);
+                let kind = if leg.status == CallStatus::Answered {
+                    EndKind::LocalBye
+                } else {
+                    EndKind::Cancelled
+                };
+                self.in_flight
+                    .push_back((call, Input::Leg(party, LegInput::Ended(Termination::new(kind)))));
+            }
+            Output::Finished(_) => {
+                assert!(state.timers.is_empty() && !state.is_recording);
+                assert!(state.visits.values().all(|visit| visit.exit.is_some()));
+                self.acd.request(&state.id, Request::Ended, self.now);
+            }
+            _ => {}
+        }
+        None
+    }
+
+    fn perform_effect(&mut self, call: usize, effect: Effect) -> Option<Message> {
+        let id = self.calls[call].id.clone();
+        match effect {
+            Effect::Acd(mut request) => {
+                if let Request::Enqueue(ticket) = &mut request {
+                    ticket.last_agent = self.last_agent.map(Into::into);
+                }
+                return self.acd.request(&id, request, self.now).map(Message::Acd);
+            }
+            Effect::StoreCallBack(ticket) => {
+                if !self.is_store_down {
+                    self.add_outbound(ticket, Outbound { not_before: self.now, after: Some(id) });
+                }
+                return Some(Message::CallBackStored(!self.is_store_down));
+            }
+            Effect::NewLeg { party, target, info } => {
+                let name = match info.agent {
+                    Some(_) if info.is_inbound && party != Party::FIRST => "line".to_owned(),
+                    Some(agent) => {
+                        let is_busy =
+                            self.phones.iter().any(|phone| phone.name == *agent && phone.is_live());
+                        assert!(!is_busy, "{agent} has two calls");
+                        agent.to_string()
+                    }
+                    None if info.role.name() == "customer" => format!("c{call}"),
+                    None => "outside".to_owned(),
+                };
+                self.phones.push(Phone {
+                    name,
+                    call,
+                    party,
+                    target,
+                    status: CallStatus::Initiated,
+                    hung_up: None,
+                    listens_to: Vec::new(),
+                    playing: None,
+                });
+            }
+            Effect::Ring(party) => {
+                self.in_flight.push_back((call, Input::Leg(party, rig::RINGING)))
+            }
+            Effect::Answer(party) => {
+                self.in_flight.push_back((call, Input::Leg(party, LegInput::Answered)))
+            }
+            Effect::Load(prompt) => {
+                let items: Vec<_> = prompt.contents.iter().map(|(item, _)| item.text()).collect();
+                self.loaded = Some(items.join(" "));
+            }
+            Effect::Visit(visit) => drop(self.calls[call].visits.insert(visit.number, visit)),
+            Effect::Reply(reply) => self.replies.push(reply),
+            Effect::Agent(agent, AgentEvent::Call(event)) => {
+                let (name, subtype) = (event.name, event.subtype as u8);
+                match self.last_events.insert(agent.to_string(), (call, event.clone())) {
+                    Some((open, last)) if last.state != "idle" => {
+                        assert_eq!(open, call, "{agent} got no idle")
+                    }
+                    // Not `initiated`: a call out that fails at once, or a barging supervisor who takes over.
+                    _ => assert!(
+                        matches!(
+                            (name, subtype),
+                            ("initiated", _) | ("failed", 1) | ("answered", 3)
+                        ),
+                        "{event:?} follows idle"
+                    ),
+                }
+                let mark = if name == "answered" && !event.is_bridged { "°" } else { "" };
+                self.note(&agent, format!("{name}/{subtype}{mark}:{}", event.cause));
+            }
+            Effect::Agent(agent, AgentEvent::Supervise { mode, state, .. }) => {
+                self.note(&agent, format!("{}:{state}", mode.name()))
+            }
+            Effect::Agent(agent, event) => self.note(&agent, format!("{event:?}")),
+            _ => {}
+        }
+        None
+    }
+}
+
+/// Every test ends with a shutdown, which must leave nothing behind.
+#[cfg(test)]
+impl Drop for Rig {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            return;
+        }
+        self.is_lagging = false;
+        self.flush();
+        while let Some(call) = self.calls.iter().position(|call| !call.machine.is_over()) {
+            self.input(call, Input::Shutdown);
+            assert!(self.calls[call].machine.is_over());
+        }
+        assert!(self.phones.iter().all(|phone| phone.status == CallStatus::Completed));
+        assert!(self.last_events.values().all(|(_, event)| event.state == "idle"));
+        assert!(self.acd.agents().iter().all(|agent| agent.conversation.is_none()));
+        assert!(self.acd.queues(self.now).iter().all(|queue| queue.waiting == 0));
+    }
+}
