@@ -36,3 +36,8 @@ pub(crate) fn console_file(name: &str) -> Option<ConsoleFile> {
     let gzip = find(&format!("{name}.gz"))?;
     Some(ConsoleFile { brotli, gzip })
 }
+
+/// Any embedded file.
+pub(crate) fn embedded(name: &str) -> Option<Cow<'static, [u8]>> {
+    EMBEDDED.get()?(name)
+}

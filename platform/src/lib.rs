@@ -6,6 +6,7 @@ mod calls;
 pub mod cli;
 mod clock;
 pub mod console;
+mod cti;
 mod dev;
 mod doctor;
 mod http;

@@ -11,8 +11,16 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 #[folder = "assets/console/"]
 struct Console;
 
+#[derive(rust_embed::RustEmbed)]
+#[folder = "../phonekit/dist/"]
+#[prefix = "phonekit/"]
+#[allow_missing = true]
+struct PhoneKit;
+
 fn main() -> std::process::ExitCode {
-    yunling::console::embed(|name| Console::get(name).map(|file| file.data));
+    yunling::console::embed(|name| {
+        Console::get(name).or_else(|| PhoneKit::get(name)).map(|file| file.data)
+    });
     match yunling::cli::Cli::parse().run() {
         Ok(()) => std::process::ExitCode::SUCCESS,
         Err(error) => {

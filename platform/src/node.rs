@@ -59,6 +59,8 @@ pub(crate) struct Node {
     pub(crate) switch: Option<Switch>,
     /// Where the engine's events go, until [`Node::begin`].
     routes: Option<Arc<EventRouter>>,
+    /// The contact centre, with the `calls` role.
+    pub(crate) hub: Option<Arc<crate::calls::Hub>>,
     pokes: Pokes,
     calls: Option<Calls>,
     workers: Option<Workers>,
@@ -133,6 +135,7 @@ impl Node {
             metrics,
             switch: None,
             routes: None,
+            hub: None,
             pokes,
             calls: None,
             workers: None,
@@ -175,6 +178,7 @@ impl Node {
     async fn start_switch(&mut self, sip_key: [u8; 32]) -> anyhow::Result<()> {
         let routes = Arc::new(EventRouter::default());
         routes.gather(Arc::clone(self.app.sip_traces()));
+        self.hub = Some(Arc::clone(routes.hub(&self.app)));
         let config = switch_config(self.app.settings(), sip_key)?;
         self.switch = Some(Switch::start(config, Arc::clone(&routes) as _).await?);
         self.routes = Some(routes);
@@ -359,7 +363,10 @@ pub(crate) fn switch_config(settings: &Settings, id_key: [u8; 32]) -> anyhow::Re
         user_agent: concat!("Yunling/", env!("CARGO_PKG_VERSION")).to_owned(),
         id_key,
         timers: Timers { acknowledge: ACKNOWLEDGE, ..Timers::default() },
-        phones: yunling_switch::PhoneConfig::default(),
+        phones: yunling_switch::PhoneConfig {
+            digest_sha256: settings.phones.digest_sha256,
+            webrtc_address: settings.phones.webrtc_address,
+        },
         command_queue: COMMAND_QUEUE,
     })
 }

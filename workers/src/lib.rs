@@ -11,7 +11,7 @@ use tokio::sync::Notify;
 use yunling_app::App;
 use yunling_store::StoreError;
 
-pub use delivery::{Deliveries, DeliverySettings, callback_refusal};
+pub use delivery::{Asker, Deliveries, DeliverySettings, callback_refusal};
 
 use delivery::FarWakes;
 use jobs::{JobContext, Jobs};

@@ -12,6 +12,7 @@ use crate::conversations::sip_trace::SipTraces;
 use crate::jobs::RunningJobs;
 use crate::mail::MailOutbox;
 use crate::media::import::ImportRoom;
+use crate::ports::Centre;
 use crate::ports::{Clock, Conversations, Events, Ids, Mailer, Objects, Poke, Random};
 use crate::recordings::RecordingContext;
 use crate::request_log::RequestLog;
@@ -96,6 +97,7 @@ struct Inner {
     moved: watch::Sender<i64>,
     sip_traces: Arc<SipTraces>,
     conversations: OnceLock<Arc<dyn Conversations>>,
+    centre: OnceLock<Arc<dyn Centre>>,
     recordings: RecordingContext,
     exports: ExportContext,
     jobs: RunningJobs,
@@ -137,6 +139,7 @@ impl App {
             moved: watch::Sender::new(-1),
             sip_traces,
             conversations: OnceLock::new(),
+            centre: OnceLock::new(),
             recordings: RecordingContext::default(),
             exports: ExportContext::default(),
             jobs: RunningJobs::default(),
@@ -416,6 +419,16 @@ impl App {
     /// What this node knows of its trunks.
     pub fn trunks(&self) -> &Trunks {
         &self.0.trunks
+    }
+
+    /// Connects the contact centre of this process's `calls` role.
+    pub fn set_centre(&self, centre: Arc<dyn Centre>) {
+        let _ = self.0.centre.set(centre);
+    }
+
+    /// Absent in a process without the `calls` role.
+    pub fn centre(&self) -> Option<&dyn Centre> {
+        self.0.centre.get().map(|centre| &**centre)
     }
 }
 

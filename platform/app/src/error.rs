@@ -2,6 +2,7 @@ use std::fmt;
 use std::ops::Deref;
 use yunling_domain::ErrorCode;
 use yunling_domain::Fault;
+use yunling_domain::centre::operation::{BadParam, Refused};
 use yunling_domain::error_code::{
     CONFLICT, DATABASE_UNAVAILABLE, INTERNAL, NOT_FOUND, OVERLOADED, SHUTTING_DOWN,
 };
@@ -102,5 +103,17 @@ impl From<StoreError> for AppError {
             tracing::error!(%error, "the database did not do what a use case needs");
         }
         refusal
+    }
+}
+
+impl From<Refused> for AppError {
+    fn from(refused: Refused) -> Self {
+        Self::new(refused.code())
+    }
+}
+
+impl From<BadParam> for AppError {
+    fn from(error: BadParam) -> Self {
+        Self::field(yunling_domain::error_code::BAD_PARAMETER, error.field, error.problem)
     }
 }

@@ -6,6 +6,7 @@
 //! one table.
 
 pub mod accounts;
+pub mod agents;
 pub mod auth;
 pub mod batches;
 pub mod callbacks;

@@ -2,6 +2,7 @@
 //! bytes, and somebody to wake. Production hands in the real ones, tests hand in fakes; nothing
 //! else in this crate reaches for a clock or a random number.
 
+use crate::AppError;
 use crate::requests::click_spec::{AdditionSpec, Side};
 use crate::secrets::Plain;
 use serde::{Deserialize, Serialize};
@@ -9,12 +10,16 @@ use std::path::Path;
 use std::pin::Pin;
 use tokio::io::AsyncRead;
 use tokio::sync::broadcast::Receiver;
+use yunling_domain::centre::Name;
+use yunling_domain::centre::acd::{AgentView, QueueView};
+use yunling_domain::centre::operation::Operation;
 pub use yunling_domain::conversation::ConversationPhase;
 use yunling_domain::conversation::{AddRefusal, CallStatus, LegOutcome, Party};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{
     AccountId, ApplicationId, CallId, ConversationId, ErrorCode, IdKind, Micros, RequestId,
 };
+use yunling_store::centre::queue_calls::QueueCall;
 
 /// The one source of time.
 pub trait Clock: Send + Sync + 'static {
@@ -258,4 +263,40 @@ pub struct LiveLeg {
     pub ended_at: Option<Micros>,
     /// What it came to, once it has ended.
     pub outcome: Option<LegOutcome>,
+}
+
+/// The result of an agent's operation: the new conversation, for `callOut`.
+pub type Operating<'a> =
+    Pin<Box<dyn Future<Output = Result<Option<ConversationId>, AppError>> + Send + 'a>>;
+
+/// An agent who acts for an application.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AgentRef {
+    /// The agent's account.
+    pub account: AccountId,
+    /// The application.
+    pub application: ApplicationId,
+    /// The agent's number.
+    pub number: Name,
+}
+
+/// The live agents and queues of this node.
+pub trait Centre: Send + Sync + 'static {
+    /// Performs an authorised operation. `page` is the browser page that asks.
+    fn operate<'a>(
+        &'a self,
+        agent: &'a AgentRef,
+        page: Option<&'a str>,
+        operation: Operation,
+    ) -> Operating<'a>;
+    /// One agent's state.
+    fn agent(&self, account: &AccountId, number: &str) -> Option<AgentView>;
+    /// Every agent's state.
+    fn agents(&self, account: &AccountId) -> Vec<AgentView>;
+    /// Every queue's state.
+    fn queues(&self, account: &AccountId) -> Vec<QueueView>;
+    /// Queues a stored call.
+    fn add_queue_call(&self, account: &AccountId, call: QueueCall);
+    /// Withdraws a call. Returns false if it is unknown or being dialled.
+    fn cancel_queue_call(&self, account: &AccountId, id: &ConversationId) -> bool;
 }

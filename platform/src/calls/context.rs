@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use tokio_util::sync::CancellationToken;
+use tokio_util::task::TaskTracker;
 use yunling_app::App;
 use yunling_domain::NodeNumber;
 use yunling_switch_contract::Engine;
 
 use super::sip_trace::Keeper;
 use super::trunks::TrunkMonitor;
+use crate::calls::Hub;
 use crate::calls::dispatch::admission::Admission;
 use crate::calls::dispatch::gate::Gate;
 use crate::calls::dispatch::halted::Halted;
@@ -33,6 +35,9 @@ pub(crate) struct CallContext {
     pub(crate) node: NodeNumber,
     /// Cancelled when the node has drained for long enough: what still runs ends now.
     pub(crate) closing: CancellationToken,
+    pub(crate) hub: Arc<Hub>,
+    /// The conversations that a stop waits for.
+    pub(crate) running: TaskTracker,
 }
 
 impl CallContext {

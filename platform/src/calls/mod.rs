@@ -1,5 +1,6 @@
 //! The `calls` role: rows become calls, and calls become records.
 
+pub(crate) mod centre;
 mod cluster;
 mod context;
 mod dispatch;
@@ -20,6 +21,7 @@ use yunling_app::App;
 use yunling_domain::NodeNumber;
 use yunling_switch_contract::Engine;
 
+pub(crate) use centre::Hub;
 use cluster::{commands, limits, recovery, takeover};
 use context::CallContext;
 use dispatch::{admission, dispatcher, gate, halted};
@@ -50,6 +52,8 @@ pub(crate) struct Calls {
     takeover: tokio::task::JoinHandle<()>,
     sharing: tokio::task::JoinHandle<()>,
     keeping: sip_trace::Keeping,
+    hub: Arc<Hub>,
+    centre: tokio::task::JoinHandle<()>,
     #[cfg(test)]
     context: Arc<CallContext>,
 }
@@ -80,7 +84,10 @@ impl Calls {
         };
         let conversations = Arc::new(runtime::ConversationRegistry::new(gate.clone()));
         app.set_conversations(Arc::clone(&conversations) as _);
+        let hub = Arc::clone(routes.hub(&app));
         let context = Arc::new(CallContext {
+            hub: Arc::clone(&hub),
+            running: running.clone(),
             app: app.clone(),
             traces,
             engine,
@@ -104,6 +111,7 @@ impl Calls {
         let commands = tokio::spawn(async move { commands::watch(&commanded).await });
         #[cfg(test)]
         let shared = Arc::clone(&context);
+        let centre = tokio::spawn(Hub::run(Arc::clone(&context)));
         let takeover = tokio::spawn(takeover::watch(Arc::clone(&context), draining.clone()));
         let sharing = tokio::spawn(limits::watch(Arc::clone(&context), draining.clone()));
         let recovery = tokio::spawn(recover(context, stock_taken));
@@ -130,6 +138,8 @@ impl Calls {
             takeover,
             sharing,
             keeping,
+            hub,
+            centre,
             #[cfg(test)]
             context: shared,
         }
@@ -153,6 +163,8 @@ impl Calls {
                 tracing::error!(calls = self.running.len(), "stopping with calls that did not end");
             }
         }
+        self.centre.abort();
+        self.hub.journal.flush(LAST_TRACES).await;
         self.recovery.abort();
         self.takeover.abort();
         self.sharing.abort();
@@ -179,5 +191,10 @@ async fn recover(context: Arc<CallContext>, stock_taken: tokio::sync::oneshot::S
         }
     };
     let _ = stock_taken.send(());
+    // Only now, or its new calls would be taken for interrupted ones.
+    while let Err(error) = context.hub.restore(&context).await {
+        tracing::error!(%error, "failed to load the contact centre's state; retrying");
+        tokio::time::sleep(STOCK_RETRY).await;
+    }
     recovery::end_all(&context, interrupted).await;
 }

@@ -54,7 +54,8 @@ impl Dev {
         let lang = story::language();
         let zone = node.app.settings().zone.0;
         let inbox = Inbox::new(node.app.clone(), demo::WEBHOOK_SECRET.parse()?);
-        let server = listener.serve(&node, Some(inbox)).await?;
+        let pages = crate::dev::hotline::routes(network.address).nest("/inbox", inbox.routes());
+        let server = listener.serve(&node, Some(pages)).await?;
         node.begin();
         println!("{}", banner::text(&url, lang));
         tokio::spawn(story::tell(node.watchers.clone(), lang, zone));

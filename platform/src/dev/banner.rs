@@ -75,6 +75,14 @@ pub(crate) fn text(url: &str, lang: Lang) -> String {
             "Ctrl-C stops it",
         ),
     };
+    let (crm, hotline) = match lang {
+        Lang::Zh => ("示例 CRM", "# 呼入：客户拨打热线，按 2 转坐席，15 秒后挂机"),
+        Lang::En => (
+            "sample CRM",
+            "# an inbound call: a customer presses 2, reaches an agent, and hangs up after 15 s",
+        ),
+    };
+    let call_in = format!("curl -s {url}/dev/call-in -d '{{\"keys\":\"2\",\"seconds\":15}}'");
     let facts = [
         ("console", console.as_str()),
         (sign_in, &owner),
@@ -84,11 +92,12 @@ pub(crate) fn text(url: &str, lang: Lang) -> String {
         ("token", ACCOUNT_TOKEN),
         (application, APPLICATION_SID),
         (callbacks, &inbox),
+        (crm, format!("{url}/dev/crm").as_str()),
     ]
     .map(|(name, value)| format!("  {}{value}", padded(name)))
     .join("\n");
     format!(
-        "\n{ready}: {url}   ({stop})\n{facts}\n\n{paste}\n\n{first}\n{confirmed}\n\n{second}\n{busy}\n\n{talk}\n{click}\n\n{third}\n{calls}\n\n{numbers}\n"
+        "\n{ready}: {url}   ({stop})\n{facts}\n\n{paste}\n\n{first}\n{confirmed}\n\n{second}\n{busy}\n\n{talk}\n{click}\n\n{hotline}\n{call_in}\n\n{third}\n{calls}\n\n{numbers}\n"
     )
 }
 

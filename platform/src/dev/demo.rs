@@ -33,10 +33,13 @@ pub(crate) const TRUNK_USER: &str = "demo";
 pub(crate) const TRUNK_PASSWORD: &str = "demo-password";
 
 /// The document's sample prompts, said by phrases of the Chinese pack.
-const PROMPTS: [(&str, &str); 3] = [
+const PROMPTS: [(&str, &str); 6] = [
     ("prompt1.wav", phrase::CODE_IS),
     ("prompt2.wav", phrase::CONFIRM),
     ("prompt3.wav", phrase::GOODBYE),
+    ("menu.wav", phrase::DEMO_MENU),
+    ("position.wav", phrase::QUEUE_POSITION),
+    ("message.wav", phrase::LEAVE_MESSAGE),
 ];
 
 /// Writes the demo files below `folder` where they are missing; the trunk's address always (the
@@ -63,10 +66,18 @@ pub(crate) fn write(
     let trunks = folder.join("trunks.yaml");
     fs::write(&trunks, trunks_yaml(network)).context("cannot write the demo trunk")?;
     let tenant = folder.join("tenant.yaml");
-    let text = match fs::read_to_string(&tenant) {
+    let mut text = match fs::read_to_string(&tenant) {
         Ok(text) => with_inbox(&text, inbox_url),
         Err(_) => tenant_yaml(inbox_url),
     };
+    // An edited file is left as it is.
+    if text == tenant_yaml(inbox_url) {
+        text += &include_str!("hotline.yaml")
+            .replace("$NUMBER", CALLER_ID)
+            .replace("$APP", APPLICATION_SID)
+            .replace("$OWNER", OWNER)
+            .replace("$PASSWORD", PASSWORD);
+    }
     fs::write(&tenant, text).context("cannot write the demo tenant")?;
     Ok(vec![trunks, tenant])
 }

@@ -3,6 +3,7 @@
 
 pub(crate) mod banner;
 pub(crate) mod demo;
+pub(crate) mod hotline;
 pub(crate) mod inbox;
 pub(crate) mod network;
 pub(crate) mod story;

@@ -25,7 +25,6 @@ use yunling_app::App;
 use self::acceptor::{Limited, MOST_CONNECTIONS};
 use crate::api::{self, OperatorToken};
 use crate::clock::SystemRandom;
-use crate::dev::inbox::Inbox;
 use crate::node::Node;
 
 pub(crate) use self::client_address::client_address;
@@ -71,16 +70,13 @@ impl Listener {
     }
 
     /// Serves the interfaces of a node, and the webhook inbox where there is one.
-    pub(crate) async fn serve(
-        self,
-        node: &Node,
-        inbox: Option<Arc<Inbox>>,
-    ) -> anyhow::Result<Server> {
+    pub(crate) async fn serve(self, node: &Node, dev: Option<Route>) -> anyhow::Result<Server> {
         let operator = OperatorToken::open(&node.app.settings().data_dir, &SystemRandom)
             .context("the operator's token")?;
-        let mut routes = watched(console::mount(Route::new()), node);
-        if let Some(inbox) = inbox {
-            routes = routes.nest("/dev/inbox", inbox.routes());
+        let mut routes =
+            watched(crate::cti::mount(console::mount(Route::new()), node.hub.as_ref()), node);
+        if let Some(dev) = dev {
+            routes = routes.nest("/dev", dev);
         }
         Ok(self.answer(endpoint(routes, node.app.clone(), operator)))
     }

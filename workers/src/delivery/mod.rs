@@ -4,6 +4,7 @@
 
 mod acknowledged;
 pub(crate) mod alarm;
+mod ask;
 mod current_url;
 mod deliverer;
 mod guard;
@@ -32,6 +33,7 @@ use lanes::{Lanes, Limits};
 use sender::Sender;
 use wakes::Wakes;
 
+pub use ask::Asker;
 pub use guard::callback_refusal;
 pub(crate) use wakes::{FarWake, FarWakes};
 

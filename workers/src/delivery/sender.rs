@@ -91,7 +91,15 @@ impl Sender {
     ) -> Report {
         let began = Instant::now();
         let sent = match self.target(&delivery.caused.url, secrets) {
-            Ok(url) => self.post(url, delivery, secrets.unwrap_or_default(), now).await,
+            Ok(url) => {
+                self.post(
+                    url,
+                    (&delivery.caused.id, &delivery.caused.body),
+                    secrets.unwrap_or_default(),
+                    now,
+                )
+                .await
+            }
             Err(refusal) => Err(refusal),
         };
         let latency_ms = u32::try_from(began.elapsed().as_millis()).unwrap_or(u32::MAX);
@@ -109,7 +117,7 @@ impl Sender {
     }
 
     /// Where it goes, if it may go there at all.
-    fn target(
+    pub(super) fn target(
         &self,
         url: &str,
         secrets: Option<&[WebhookSecret]>,
@@ -139,14 +147,13 @@ impl Sender {
         literal.map(|()| url).map_err(|forbidden| format!("not sent: {forbidden}"))
     }
 
-    async fn post(
+    pub(super) async fn post(
         &self,
         url: Url,
-        delivery: &Delivery,
+        (id, body): (&str, &str),
         secrets: &[WebhookSecret],
         now: Micros,
     ) -> Result<Response, (Outcome, String)> {
-        let (id, body) = (&delivery.caused.id, &delivery.caused.body);
         let request = self
             .client
             .post(url)
@@ -156,7 +163,7 @@ impl Sender {
                 "webhook-signature",
                 signature::sign(secrets, id, now.second(), body.as_bytes()),
             )
-            .body(body.clone());
+            .body(body.to_owned());
         let request = match trace_context::current() {
             Some(traceparent) => request.header(trace_context::HEADER, traceparent),
             None => request,

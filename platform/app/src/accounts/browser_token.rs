@@ -43,6 +43,8 @@ pub struct Wish {
     pub user_data: Option<String>,
     /// How long it holds, seconds.
     pub ttl_s: Option<u32>,
+    /// The agent that the page may sign in as.
+    pub agent_no: Option<String>,
 }
 
 /// A fresh token.
@@ -74,6 +76,8 @@ struct Claims {
     /// Seconds since 1970.
     #[serde(rename = "e")]
     expires_s: i64,
+    #[serde(rename = "n", default, skip_serializing_if = "Option::is_none")]
+    agent_no: Option<String>,
 }
 
 /// Mints a token for one application. Nothing is stored of it, but where the request has an
@@ -113,6 +117,14 @@ fn sign(
     if !(1..=MAX_TTL_S).contains(&ttl_s) {
         return Err(bad("ttlS", format!("expected 1 to {MAX_TTL_S}, found {ttl_s}")));
     }
+    if let Some(number) = &wish.agent_no {
+        let agent = directory
+            .account(caller.account())
+            .and_then(|account| account.routing.agents.get(number.as_str()));
+        if !agent.is_some_and(|agent| agent.works_for(application)) {
+            return Err(bad("agentNo", "expected an agent of this application".to_owned()));
+        }
+    }
     let from = wish.caller.as_deref().map(|text| number("caller", text)).transpose()?;
     let user_data = wish.user_data.as_deref().map(user_data).transpose().map_err(parameter)?;
     let subject = match &wish.subject {
@@ -132,6 +144,7 @@ fn sign(
         caller: from.map(|number| number.stored()),
         user_data: user_data.map(str::to_owned),
         expires_s: expires_at.second(),
+        agent_no: wish.agent_no.clone(),
     };
     let claims = serde_json::to_vec(&claims).map_err(|error| {
         tracing::error!(%error, "a browser token's claims are no JSON");
@@ -198,6 +211,7 @@ pub fn check(
         expires_at: Micros(claims.expires_s.saturating_mul(1_000_000)),
         caller: claims.caller,
         user_data: claims.user_data,
+        agent_no: claims.agent_no,
     };
     Ok((principal, page))
 }

@@ -16,4 +16,6 @@ pub struct Page {
     pub caller: Option<String>,
     /// The `userData` of every conversation; absent: the page says.
     pub user_data: Option<String>,
+    /// The agent that it may sign in as.
+    pub agent_no: Option<String>,
 }

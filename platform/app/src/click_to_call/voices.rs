@@ -51,9 +51,9 @@ fn default(app: &App, segment: Segment) -> Option<Encoded> {
         Segment::BusyTone => Some(tones::busy()),
         Segment::FailVoice => spoken(phrase::NO_ANSWER).or_else(|| Some(tones::busy())),
         Segment::Beep => Some(tones::beep()),
-        Segment::AgentsBusy => spoken(phrase::BUSY),
-        Segment::Closed => spoken(phrase::NO_ANSWER),
-        Segment::CallBackPromised => spoken(phrase::GOODBYE),
+        Segment::AgentsBusy => spoken(phrase::AGENTS_BUSY),
+        Segment::Closed => spoken(phrase::CLOSED),
+        Segment::CallBackPromised => spoken(phrase::CALL_BACK_PROMISED),
         Segment::QueueMusic | Segment::HoldMusic => Some(tones::hold_music()),
         Segment::LastMinute => spoken(phrase::ONE_MINUTE_LEFT),
         Segment::Greeting

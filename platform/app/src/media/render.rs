@@ -4,6 +4,7 @@ use crate::config::directory::Application;
 use crate::{App, AppError};
 use std::sync::Arc;
 use yunling_assets::{Encoded, phrase};
+use yunling_domain::centre::Prompt;
 use yunling_domain::contents::{Content, NoticeSpec};
 use yunling_domain::conversation::notice::LAST_CONTENT_MARK;
 use yunling_domain::error_code::{INTERNAL, UNKNOWN_MEDIA, UNSPEAKABLE};
@@ -115,6 +116,31 @@ pub(crate) async fn media(
     let found = application.media.get(name).ok_or_else(lost)?;
     let audio = app.media().audio(app.store(), &found.sha256).await?.ok_or_else(lost)?;
     Ok(Piece::Audio(Encoded { name: Arc::from(name), alaw: audio.alaw, ulaw: audio.ulaw }))
+}
+
+/// Renders a flow's or queue's prompt. An item that fails is left out and added to its problems.
+pub async fn render_prompt(
+    app: &App,
+    application: &Application,
+    prompt: &mut Prompt,
+) -> Vec<Piece> {
+    let mut pieces = Vec::new();
+    for (content, lang) in &prompt.contents {
+        let rendered = match content.spoken() {
+            Some((kind, text)) => spoken(app, kind, text, *lang),
+            None => voice(app, application, content).await.map(|piece| vec![piece]),
+        };
+        match rendered {
+            Ok(rendered) => {
+                if !pieces.is_empty() {
+                    pause(&mut pieces, app.settings().speech.gap_ms);
+                }
+                pieces.extend(rendered);
+            }
+            Err(error) => prompt.problems.push(error.detail.clone()),
+        }
+    }
+    pieces
 }
 
 #[cfg(test)]

@@ -32,6 +32,8 @@ struct NewToken {
     user_data: Option<String>,
     /// How long it holds, seconds: 1 to 3600, 600 where absent.
     ttl_s: Option<u32>,
+    /// Lets the page pass the token to PhoneKit as this agent, in place of `pwd`.
+    agent_no: Option<String>,
 }
 
 /// A fresh token.
@@ -83,11 +85,12 @@ impl BrowserTokensApi {
         body: JsonBody<NewToken>,
     ) -> Result<OnceAnswer<Minted>, Problem> {
         let key = keyed(&idempotency_key, &application_sid.0, &body.0)?;
-        let NewToken { subject, caller: from, user_data, ttl_s } = body.0;
+        let NewToken { subject, caller: from, user_data, ttl_s, agent_no } = body.0;
         let given = |text: Option<String>| text.filter(|text| !text.is_empty());
         let wish = Wish {
             subject: given(subject),
             caller: given(from),
+            agent_no: given(agent_no),
             user_data: given(user_data),
             ttl_s,
         };

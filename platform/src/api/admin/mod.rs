@@ -1,6 +1,7 @@
 //! The admin API, `/api/v1`: ours to shape. Failures are RFC 9457 problems; another account's
 //! objects do not exist.
 
+mod agents;
 mod api_keys;
 mod apply;
 mod audio_body;
@@ -66,6 +67,7 @@ pub(super) fn operations() -> impl OpenApi {
         secrets::SecretsApi,
         (audit::AuditApi, requests::RequestsApi),
         (media::MediaApi, flows::FlowsApi, voicemails::VoicemailsApi, reports::ReportsApi),
+        (media::MediaApi, agents::AgentsApi, agents::queue_calls::QueueCallsApi),
         (system::SystemApi, jobs::JobsApi),
         (sessions::SessionsApi, me::MeApi, my_secrets::MySecretsApi, oidc::OidcApi::default()),
         (users::UsersApi, invitations::InvitationsApi, password_resets::PasswordResetsApi),

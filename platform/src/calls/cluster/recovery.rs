@@ -11,7 +11,7 @@ use parking_lot::Mutex;
 use tracing::Instrument;
 use yunling_domain::{CallId, ConversationId, EndKind, Micros, Number, Termination};
 use yunling_store::attempts::platform_side::{GoneNode, Orphaned, orphans, release};
-use yunling_store::attempts::{self, Attempt, AttemptLane, AttemptState};
+use yunling_store::attempts::{self, Attempt, AttemptState};
 use yunling_store::{Lane, StoreError};
 use yunling_switch_contract::{Command, DialogState, EventKind, LegId, Orphan, Owner, ReapOutcome};
 
@@ -141,7 +141,7 @@ fn interrupted(context: &CallContext, left: Vec<Attempt>) -> Vec<Interrupted> {
         let account = &attempt.queued.account;
         let above = directory.above(account).map(|above| &above.id);
         let permit = context.admission.hold(account, above, trunk);
-        if attempt.queued.lane == AttemptLane::Talk {
+        if attempt.queued.has_legs() {
             let next = interrupted.len();
             let place =
                 *conversations.entry(attempt.queued.conversation_id.clone()).or_insert(next);
@@ -265,10 +265,14 @@ fn reaped(outcome: ReapOutcome) -> Reaped {
 
 fn orphan(context: &CallContext, attempt: &Attempt) -> Option<Orphan> {
     let directory = context.app.directory();
-    let dialled = directory.trunk(attempt.trunk.as_deref()?)?;
-    let peer = trunk::peer(dialled);
+
     let dialog =
         attempt.dialog.clone().and_then(|value| serde_json::from_value::<DialogState>(value).ok());
+    let Some(name) = attempt.trunk.as_deref() else {
+        return Some(Orphan::Phone { dialog: dialog? });
+    };
+    let dialled = directory.trunk(name)?;
+    let peer = trunk::peer(dialled);
     if let Some(dialog) = dialog {
         return Some(Orphan::Answered { peer, dialog });
     }

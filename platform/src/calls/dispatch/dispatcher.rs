@@ -390,7 +390,7 @@ impl Dispatcher {
         self.running.spawn(runtime::supervise(
             Arc::clone(&self.context),
             row.attempt,
-            passed,
+            runtime::Launch::Dispatched(passed),
             registration,
         ));
     }
@@ -408,7 +408,12 @@ impl Dispatcher {
         let (rule, fault) = match self.context.gate.ask(directory, wanted, now) {
             Verdict::Pass(passed) => {
                 let context = Arc::clone(&self.context);
-                let run = runtime::supervise(context, attempt, passed, registration);
+                let run = runtime::supervise(
+                    context,
+                    attempt,
+                    runtime::Launch::Dispatched(passed),
+                    registration,
+                );
                 self.running.spawn(run);
                 return;
             }

@@ -3,14 +3,18 @@
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
+use yunling_domain::AccountId;
 
 use parking_lot::RwLock;
 use tokio::sync::mpsc;
 use yunling_app::conversations::sip_trace::SipTraces;
+use yunling_app::{App, agents};
+use yunling_switch_contract::{Binding, Incoming, PhoneId};
 use yunling_switch_contract::{
     Event, EventKind, EventSink, Owner, SipTrace, TrunkEvent, TrunkTrace,
 };
 
+use crate::calls::Hub;
 use crate::calls::sip_trace;
 use crate::calls::trunks::TrunkMonitor;
 
@@ -25,6 +29,7 @@ pub(crate) struct EventRouter {
     owners: RwLock<HashMap<Owner, Arc<Mailbox>>>,
     desk: OnceLock<TrunkMonitor>,
     traces: OnceLock<Arc<SipTraces>>,
+    hub: OnceLock<Arc<Hub>>,
 }
 
 #[derive(Debug)]
@@ -63,6 +68,11 @@ impl EventRouter {
         self.owners.write().insert(owner, Arc::clone(&mailbox));
         Route { owner, mailbox, receiver, routes: Arc::clone(self) }
     }
+
+    /// The contact centre, which receives inbound calls and registrations.
+    pub(crate) fn hub(&self, app: &App) -> &Arc<Hub> {
+        self.hub.get_or_init(|| Hub::new(app))
+    }
 }
 
 impl EventSink for EventRouter {
@@ -100,6 +110,30 @@ impl EventSink for EventRouter {
     fn trunk_trace(&self, message: TrunkTrace) {
         if let Some(desk) = self.desk.get() {
             desk.said(message);
+        }
+    }
+
+    fn incoming(&self, call: Incoming) -> bool {
+        self.hub.get().is_some_and(|hub| hub.incoming(call))
+    }
+
+    fn is_account(&self, account: &str) -> bool {
+        self.hub
+            .get()
+            .is_some_and(|hub| hub.app.directory().account(&AccountId::new(account)).is_some())
+    }
+
+    fn phone_passwords(&self, phone: &PhoneId) -> Vec<String> {
+        let account = AccountId::new(Arc::clone(&phone.account));
+        self.hub
+            .get()
+            .map(|hub| agents::session::sip_passwords(&hub.app, &account, &phone.user))
+            .unwrap_or_default()
+    }
+
+    fn bindings(&self, phone: &PhoneId, bindings: Vec<Binding>) {
+        if let Some(hub) = self.hub.get() {
+            hub.bindings(phone, bindings);
         }
     }
 }

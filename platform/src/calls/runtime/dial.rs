@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use yunling_app::trace_context;
+use yunling_domain::centre::PhoneType;
 use yunling_domain::conversation::{Input, LegInput, Party};
 use yunling_domain::event::EventBody;
 use yunling_domain::policy::Rule;
@@ -37,8 +38,14 @@ impl Task<'_> {
         party: Party,
         attempt: u8,
     ) -> Result<(), NotStarted> {
+        if let Some(info) =
+            self.leg(party).row.info.clone().filter(|info| info.endpoint != PhoneType::Pstn)
+        {
+            Box::pin(self.dial_phone(at, party, info)).await;
+            return Ok(());
+        }
         let longest = &self.context.app.settings().calls.queue_max_wait;
-        let wait_s = match self.row.queued.lane {
+        let wait_s = match self.leg(party).row.lane {
             AttemptLane::Talk => LIVE_WAIT_S,
             AttemptLane::Captcha => longest.captchas_s,
             AttemptLane::Notice | AttemptLane::Batch => longest.notices_s,
@@ -156,7 +163,7 @@ impl Task<'_> {
             }
             Err(NotInvited::Store(error)) => {
                 tracing::warn!(%error, leg = %leg.id, "failed to mark a leg as invited; it is not dialled");
-                if (party, attempt) == (Party::FIRST, 0) {
+                if (party, attempt) == (Party::FIRST, 0) && self.row.invited_at.is_none() {
                     return Err(NotStarted::Retry);
                 }
                 self.fail(at, party, EndKind::NoRoom, "failed to store the leg");

@@ -5,7 +5,7 @@ use yunling_app::{App, trace_context};
 use yunling_domain::Micros;
 use yunling_domain::conversation::Party;
 use yunling_domain::event::{ConversationEvent, EventBody};
-use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::attempts::NewAttempt;
 
 /// The events of a live conversation. A clone tells the same story: what supervises a conversation
 /// goes on with it where its task is gone.
@@ -21,8 +21,15 @@ impl EventLog {
     /// The story of a row that was taken: it begins with the request.
     pub(crate) fn of(queued: &NewAttempt, app: App) -> Self {
         let told = app.live_stories().begin(&queued.account, &queued.conversation_id);
-        let log = Self { told, app, names_legs: queued.lane == AttemptLane::Talk };
-        log.emit(queued.created_at, None, EventBody::Accepted { to: queued.to_shown.clone() });
+        let log = Self { told, app, names_legs: queued.has_legs() };
+        let to = queued.to_shown.clone();
+        let is_received =
+            queued.info.as_ref().is_some_and(|info| info.is_inbound && info.agent.is_none());
+        log.emit(
+            queued.created_at,
+            None,
+            if is_received { EventBody::Received { to } } else { EventBody::Accepted { to } },
+        );
         log
     }
 

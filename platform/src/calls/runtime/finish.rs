@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
 use yunling_app::{conversations, trace_context};
+use yunling_domain::conversation::centre::LegRole;
 use yunling_domain::conversation::{ByeType, EndedBy, Ending, HangUpWhy, Outcome, Party, Summary};
 use yunling_domain::{Fault, RecordingId};
 use yunling_store::attempts::{Attempt, AttemptLane};
@@ -30,13 +31,27 @@ impl Task<'_> {
     pub(super) async fn finish(&mut self, outcome: Outcome) -> Option<RecordingId> {
         // A dropped command is answered as ended.
         self.commands.close();
+        if let Some(centre) = &mut self.centre {
+            centre.pending.reply = None;
+        }
         while self.commands.try_recv().is_ok() {}
         for leg in &mut self.legs {
             leg.passed = None;
             // These writes are older than the end, so they go first.
             self.context.closing.run_until_cancelled(leg.writer.settle_all()).await;
         }
-        let recording = self.recording_facts().await;
+        let mut recording = self.recording_facts().await;
+        if !self.earlier_recordings.is_empty() {
+            // The CDR names the first.
+            let row = &self.row.queued;
+            recording = yunling_app::recordings::of_conversation(
+                &self.context.app,
+                &row.account,
+                &row.conversation_id,
+            )
+            .await
+            .unwrap_or(recording);
+        }
         self.outbox.finish().await;
         if outcome.legs.is_empty() {
             undialled(self.context, self.row.clone(), &self.live.log, Undialled::Cancelled).await;
@@ -47,7 +62,7 @@ impl Task<'_> {
                 // A notice also reports ringing that crossed its CANCEL.
                 outcome.ring_at = outcome.ring_at.or(leg.writer.ring_at);
             }
-            let trunk = leg.trunk().map(|trunk| trunk.name.clone());
+            let trunk = leg.trunk().or(leg.inbound_trunk.as_ref()).map(|trunk| trunk.name.clone());
             let figures =
                 (leg.figures != MediaFigures::default()).then(|| figures_json(&leg.figures));
             LegRecord { figures, ..LegRecord::ended(&leg.row, &leg.with_fault(outcome), trunk) }
@@ -94,10 +109,22 @@ pub(super) fn summary_of_rows(
     hangup_reason: &'static str,
 ) -> Summary {
     let answered = legs.iter().take_while(|leg| leg.answered_at.is_some()).count();
-    if row.queued.lane != AttemptLane::Talk {
+    if !row.queued.has_legs() {
         return Summary::Notice { input_key: row.input_key.filter(|_| answered > 0) };
     }
+    let is_answered_as = |role| {
+        legs.iter().any(|leg| {
+            leg.answered_at.is_some() && leg.info.as_ref().is_some_and(|info| info.role == role)
+        })
+    };
     let bye_type = match answered {
+        // The platform ended a contact-centre call.
+        _ if is_answered_as(LegRole::Customer) && is_answered_as(LegRole::Handler) => {
+            ByeType::CalleeHungUp
+        }
+        _ if row.queued.info.as_ref().is_some_and(|info| info.is_inbound || answered > 0) => {
+            ByeType::CalleeNotAnswered
+        }
         0 => ByeType::CallerNotAnswered,
         1 => ByeType::CallerLeftEarly,
         _ => ByeType::CallerHungUp,

@@ -125,7 +125,7 @@ impl Known {
     async fn read_once(app: &App, row: &Attempt) -> Result<Self, StoreError> {
         let (reader, queued) = (app.store().reader(), &row.queued);
         let (account, conversation) = (&queued.account, &queued.conversation_id);
-        if queued.lane != AttemptLane::Talk {
+        if !queued.has_legs() {
             // One leg, whose request may be a whole batch.
             let stored = lasting(attempts::of_call(reader, account, &queued.call_id).await)?;
             return Ok(Self { rows: stored.flatten().into_iter().collect(), ..Self::default() });
@@ -137,12 +137,16 @@ impl Known {
         let spec =
             request.as_ref().and_then(|request| program::spec::<ClickSpec>(&request.accepted).ok());
         // A request that cannot be read may have asked for masking.
-        let is_masked = spec.is_none_or(|spec| spec.masked);
+        let is_masked = match (&queued.info, &request) {
+            (Some(_), Some(request)) => request.accepted.spec["masked"] == true,
+            _ => spec.is_none_or(|spec| spec.masked),
+        };
         let seq = deliveries::next_seq(reader, account, conversation).await;
         let recording = recordings::of_conversation(app, account, conversation).await;
         Ok(Self {
             rows,
             listener: request
+                .filter(|_| queued.lane == AttemptLane::Talk)
                 .and_then(|request| Listener::of(app, &request, conversation, is_masked)),
             is_masked,
             seq: lasting(seq)?.unwrap_or_default(),
@@ -218,7 +222,7 @@ fn last_alive(app: &App, row: &Attempt, answered_at: Micros, now: Micros) -> Mic
     let renewed_at = row.lease_until.map_or(now, |until| until.plus_ms(-LEASE_MS));
     let alive = renewed_at.min(now).max(answered_at);
     let longest_notice = answered_at.plus_ms(app.settings().calls.max_duration_ms.into());
-    if row.queued.lane == AttemptLane::Talk { alive } else { alive.min(longest_notice) }
+    if row.queued.has_legs() { alive } else { alive.min(longest_notice) }
 }
 
 /// Tells every state that was reached and had not been told when the task was lost.

@@ -7,6 +7,7 @@ use tracing::Span;
 use yunling_app::config::directory::Trunk;
 use yunling_app::conversations::finish::role_of;
 use yunling_app::conversations::status_callbacks::LegStatus;
+use yunling_domain::centre::Name;
 use yunling_domain::conversation::{LegOutcome, Party, Role};
 use yunling_domain::{Fault, Number};
 use yunling_store::attempts::NewAttempt;
@@ -39,6 +40,13 @@ pub(super) struct Leg {
     pub(super) initiated: Option<LegStatus>,
     /// The trace span of the current attempt.
     pub(super) span: Span,
+    /// The trunk that an inbound leg came over.
+    pub(super) inbound_trunk: Option<Arc<Trunk>>,
+    /// Whether an agent's phone is asked to answer by itself.
+    pub(super) auto_answer: bool,
+    /// The agent whose PSTN phone this leg keeps busy, if the ACD did not choose it.
+    pub(super) occupies: Option<Name>,
+    pub(super) hears: Vec<LegId>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -83,6 +91,10 @@ impl Leg {
             announcements: 0,
             initiated: None,
             span: Span::none(),
+            inbound_trunk: None,
+            auto_answer: false,
+            occupies: None,
+            hears: Vec::new(),
         }
     }
 

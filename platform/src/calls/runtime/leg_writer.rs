@@ -10,6 +10,7 @@ use serde_json::Value;
 use tokio::task::JoinSet;
 use yunling_app::compliance::callee_caps::CapCheck;
 use yunling_domain::conversation::LegOutcome;
+use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, Micros, NodeNumber};
 use yunling_store::attempts::{self, Invite, NewAttempt};
 use yunling_store::{DatabaseTransaction, Lane, Store, StoreError};
@@ -199,7 +200,8 @@ impl LegWriter {
         // Nothing happens to a leg before its row is stored.
         let Some(id) = self.id else { return };
         let (store, account) = (self.store.clone(), self.account.clone());
-        self.writing.spawn(async move {
+        // A finished task keeps its memory until it is joined, so the future is boxed.
+        self.writing.spawn(Box::pin(async move {
             loop {
                 let (mark, account) = (mark.clone(), account.clone());
                 let written = store
@@ -215,7 +217,7 @@ impl LegWriter {
                     Err(error) => return Err(error),
                 }
             }
-        });
+        }));
     }
 
     /// Waits until none is under way.
@@ -223,6 +225,31 @@ impl LegWriter {
         while let Some(written) = self.writing.join_next().await {
             report(written);
         }
+    }
+
+    /// Stores a leg that uses no outbound trunk, unless it is stored already.
+    pub(crate) async fn started(&mut self, row: &NewAttempt, dialog: Option<Value>) -> bool {
+        if self.id.is_none() {
+            let (lease, row) = ((self.node, row.created_at.plus_ms(LEASE_MS)), row.clone());
+            let stored = self.store.writer().write(Lane::Live, move |tx| {
+                Box::pin(
+                    async move { attempts::insert_started(tx, &row, lease, None, dialog).await },
+                )
+            });
+            self.id = stored
+                .await
+                .inspect_err(|error| tracing::warn!(%error, "failed to store a leg"))
+                .ok()
+                .map(|row| row.id);
+        }
+        self.id.is_some()
+    }
+
+    pub(crate) fn changed(&mut self, info: LegInfo) {
+        self.note(move |tx, account, id| {
+            let info = info.clone();
+            Box::pin(async move { attempts::set_info(tx, &account, id, &info).await })
+        });
     }
 }
 

@@ -1,6 +1,7 @@
 //! Runs a conversation: one task feeds the domain's state machine and executes its outputs.
 
 pub(super) mod anchor;
+mod centre;
 mod dial;
 pub(super) mod event_log;
 mod finish;
@@ -16,7 +17,8 @@ mod supervisor;
 mod task;
 mod timers;
 
+pub(super) use centre::{CentreCall, Invite};
 pub(super) use finish::Undialled;
 pub(super) use interrupted::{Reaped, interrupted};
 pub(super) use registry::ConversationRegistry;
-pub(super) use supervisor::{join_trace, never_dialled, supervise};
+pub(super) use supervisor::{Launch, join_trace, never_dialled, supervise};

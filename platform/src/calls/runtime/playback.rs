@@ -53,7 +53,7 @@ impl Task<'_> {
 
     /// Returns false if the audio is missing.
     async fn start_play(
-        &self,
+        &mut self,
         at: Micros,
         party: Party,
         play: u32,
@@ -61,7 +61,15 @@ impl Task<'_> {
         mode: PlayMode,
     ) -> bool {
         let app = &self.context.app;
+        let loaded = match what {
+            Segment::Prompt | Segment::QueueMusic => {
+                Box::pin(self.render_loaded(at, party, what)).await
+            }
+            _ => Vec::new(),
+        };
         let items = match &self.prompts {
+            _ if !loaded.is_empty() => loaded.iter().map(item).collect(),
+            _ if what == Segment::Prompt => return false,
             Prompts::Rendered(rendered) if what == Segment::FinishVoice => {
                 rendered.finish_voice.iter().map(item).collect()
             }
@@ -80,13 +88,34 @@ impl Task<'_> {
                     self.emit(at, Some(party), EventBody::VoiceMissing { what, why });
                     return false;
                 }
-                self.emit(at, Some(party), EventBody::VoiceStarted { what });
+                // A long wait would fill the timeline with music.
+                if self.centre.is_none() || !what.repeats() {
+                    self.emit(at, Some(party), EventBody::VoiceStarted { what });
+                }
                 pieces.iter().map(item).collect()
             }
         };
         let play = Play { leg: self.leg(party).id.clone(), play: PlayId(play), items, mode };
         self.engine.direct(Command::Play(Box::new(play))).await;
         true
+    }
+
+    /// Renders the prompt that the contact-centre program has loaded.
+    async fn render_loaded(&mut self, at: Micros, party: Party, what: Segment) -> Vec<Piece> {
+        let Some(centre) = &mut self.centre else { return Vec::new() };
+        let mut prompt = std::mem::take(&mut centre.pending.prompt);
+        let library = prompt
+            .library
+            .as_ref()
+            .and_then(|id| centre.account.applications.get(id))
+            .unwrap_or(&centre.application);
+        let pieces =
+            yunling_app::media::render::render_prompt(&self.context.app, library, &mut prompt)
+                .await;
+        for why in prompt.problems {
+            self.emit(at, Some(party), EventBody::VoiceMissing { what, why });
+        }
+        pieces
     }
 }
 

@@ -19,8 +19,9 @@ use yunling_store::requests::{self, NewRequest, Request};
 
 use super::playback::Prompts;
 use crate::calls::dispatch::gate::Passed;
+use crate::calls::runtime::CentreCall;
 
-pub(super) struct Program {
+pub(crate) struct Program {
     pub(super) machine: Conversation,
     pub(super) prompts: Prompts,
     /// The second leg, if there is one.
@@ -30,6 +31,8 @@ pub(super) struct Program {
     /// Where status callbacks go.
     pub(super) listener: Option<Listener>,
     pub(super) is_masked: bool,
+    pub(super) user_data: Option<String>,
+    pub(super) centre: Option<Box<CentreCall>>,
 }
 
 /// Why a conversation's first leg was not dialled.
@@ -123,7 +126,16 @@ async fn notice(
         ..notice::Plan::new(&spec, passed.trunks.len())
     });
     let prompts = Prompts::Rendered(rendered);
-    Ok(Ok(Program { machine, prompts, callee: None, cap, listener: None, is_masked: false }))
+    Ok(Ok(Program {
+        machine,
+        prompts,
+        callee: None,
+        cap,
+        listener: None,
+        is_masked: false,
+        user_data: None,
+        centre: None,
+    }))
 }
 
 fn click_to_call(
@@ -152,6 +164,8 @@ fn click_to_call(
         cap: None,
         listener: Listener::of(app, request, &row.conversation_id, spec.masked),
         is_masked: spec.masked,
+        user_data: request.accepted.userdata.clone(),
+        centre: None,
     })
 }
 

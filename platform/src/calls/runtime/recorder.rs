@@ -19,6 +19,8 @@ use crate::calls::engine::event_router::Route;
 
 /// How long the record of a conversation waits until its recording can be had (RESOLUTIONS, CDR).
 const PUBLISHED_WITHIN: Duration = Duration::from_secs(10);
+/// An engine's recording ID is the owner, with the recording's number above these bits.
+const NUMBER_SHIFT: u32 = 48;
 
 /// The same on a node that stops: its calls have ten seconds for everything.
 const PUBLISHED_BEFORE_A_STOP: Duration = Duration::from_secs(3);
@@ -97,8 +99,18 @@ impl Task<'_> {
         let (app, queued) = (self.context.app.clone(), &self.row.queued);
         let (account, application) = (queued.account.clone(), queued.application.clone());
         let conversation = queued.conversation_id.clone();
+        let voicemail = self
+            .centre
+            .as_mut()
+            .and_then(|centre| centre.pending.voicemail.take())
+            .map(|voicemail| *voicemail);
+        match std::mem::take(&mut self.recorder) {
+            Recorder::Writing(place) => self.earlier_recordings.push(Some(place.recording)),
+            Recorder::Publishing(..) => self.earlier_recordings.push(None),
+            Recorder::Off | Recorder::Beginning(_) => {}
+        }
         self.recorder = Recorder::Beginning(tokio::spawn(async move {
-            recordings::begin(&app, &account, &application, &conversation, None).await
+            recordings::begin(&app, &account, &application, &conversation, voicemail).await
         }));
     }
 
@@ -127,12 +139,20 @@ impl Task<'_> {
             let legs = self.legs.iter().filter(|leg| leg.place != LegPlace::Over);
             legs.filter(|leg| side(leg.role)).map(|leg| leg.id.clone()).collect()
         };
+        let (left, right) = match self.centre.as_ref().map(|_| self.leg(self.customer_party())) {
+            // What the customer says and hears, and so no consultation, whisper or muted agent.
+            Some(customer) if customer.role == Role::Caller => {
+                (vec![customer.id.clone()], customer.hears.clone())
+            }
+            Some(customer) => (customer.hears.clone(), vec![customer.id.clone()]),
+            None => (on(|role| role == Role::Caller), on(|role| role != Role::Caller)),
+        };
         let recording = engine::Recording {
             id: self.recording_id(),
             owner: self.route.owner(),
             leg: self.leg(Party::FIRST).id.clone(),
-            left: on(|role| role == Role::Caller),
-            right: on(|role| role != Role::Caller),
+            left,
+            right,
             file: place.file.clone(),
         };
         self.engine.command(Command::Record(Box::new(recording))).await;
@@ -157,18 +177,26 @@ impl Task<'_> {
 
     /// A conversation has one recording and a number of its own.
     fn recording_id(&self) -> engine::RecordingId {
-        engine::RecordingId(self.route.owner().0)
+        engine::RecordingId(
+            self.route.owner().0 | (self.earlier_recordings.len() as u64) << NUMBER_SHIFT,
+        )
     }
 
     /// The engine is done with the file: it is brought to where it can be had, beside the
     /// conversation.
     pub(super) fn recorded(&mut self, at: Micros, kind: EventKind) {
-        let EventKind::Recorded { recording: _, duration_ms, octets, lost_ms, failure } = kind
-        else {
+        let EventKind::Recorded { recording, duration_ms, octets, lost_ms, failure } = kind else {
             return;
         };
-        let Recorder::Writing(place) = std::mem::take(&mut self.recorder) else { return };
-        let id = place.recording;
+        let earlier = self
+            .earlier_recordings
+            .get_mut((recording.0 >> NUMBER_SHIFT) as usize)
+            .map(Option::take);
+        let id = match (&earlier, &self.recorder) {
+            (Some(Some(id)), _) => id.clone(),
+            (None, Recorder::Writing(place)) => place.recording.clone(),
+            _ => return,
+        };
         let recording = id.to_string();
         let told = EventBody::RecordingEnded { recording, duration_ms, failure: failure.clone() };
         self.emit(at, None, told);
@@ -184,7 +212,9 @@ impl Task<'_> {
                 }
             }
         });
-        self.recorder = Recorder::Publishing(id, publishing);
+        if earlier.is_none() {
+            self.recorder = Recorder::Publishing(id, publishing);
+        }
     }
 
     /// Waits until the recording can be had, but not for long: the record goes out without, and the
@@ -193,7 +223,9 @@ impl Task<'_> {
         let closing = self.context.closing.clone();
         let patience = patience(&closing, PUBLISHED_WITHIN, PUBLISHED_BEFORE_A_STOP);
         tokio::pin!(patience);
-        while matches!(self.recorder, Recorder::Writing(_)) {
+        while matches!(self.recorder, Recorder::Writing(_))
+            || self.earlier_recordings.iter().any(Option::is_some)
+        {
             let event = tokio::select! {
                 event = self.route.next() => event,
                 // Only a recording that is being published is waited for behind this loop.

@@ -13,7 +13,9 @@ use yunling_app::ports::{
     Replying,
 };
 use yunling_app::requests::click_spec::{AdditionSpec, Side};
+use yunling_domain::centre::operation::Refused;
 use yunling_domain::conversation::AddRefusal;
+use yunling_domain::conversation::centre::Message;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
 
@@ -29,6 +31,8 @@ const CANCEL_TTL: Duration = Duration::from_secs(120);
 const MAX_CANCELS: usize = 4_096;
 /// Commands queued per conversation. More are refused.
 const MAX_COMMANDS: usize = 8;
+/// Room that commands leave for the ACD and the back end, whose messages must not be lost.
+const NOTICES: usize = 56;
 
 pub(crate) struct ConversationRegistry {
     gate: Gate,
@@ -53,7 +57,7 @@ struct Pending {
 /// A running conversation, as seen from outside its task.
 pub(super) struct Live {
     account: AccountId,
-    commands: mpsc::Sender<Box<AddParty>>,
+    commands: mpsc::Sender<Box<Mail>>,
     /// Not queued with the other commands, so that it always gets through.
     pub(super) cancel: CancellationToken,
     /// Cancelled once its status callbacks are stored.
@@ -61,6 +65,8 @@ pub(super) struct Live {
     /// Without its events, which are in `log`.
     pub(super) view: Mutex<ConversationState>,
     pub(super) log: EventLog,
+    /// Whether the ACD must learn of its end.
+    pub(super) uses_acd: std::sync::atomic::AtomicBool,
 }
 
 /// A third party that has passed the gate.
@@ -73,9 +79,26 @@ pub(super) struct AddParty {
 /// What a starting conversation takes over.
 pub(crate) struct Registration {
     pub(super) live: Arc<Live>,
-    pub(super) commands: mpsc::Receiver<Box<AddParty>>,
+    pub(super) commands: mpsc::Receiver<Box<Mail>>,
     /// The channel that was reserved for its first leg.
     pub(crate) permit: Option<Permit>,
+}
+
+/// What a conversation's task receives.
+pub(super) enum Mail {
+    AddParty(Box<AddParty>),
+    Centre(Message, Option<Box<super::Invite>>, Option<oneshot::Sender<Result<(), Refused>>>),
+}
+
+impl Live {
+    fn command(&self, mail: Mail) -> bool {
+        self.commands.capacity() > NOTICES && self.commands.try_send(Box::new(mail)).is_ok()
+    }
+
+    pub(super) fn notify(&self, message: Message) {
+        // A conversation that has ended releases its agents anyway.
+        let _ = self.commands.try_send(Box::new(Mail::Centre(message, None, None)));
+    }
 }
 
 impl ConversationRegistry {
@@ -85,7 +108,7 @@ impl ConversationRegistry {
 
     /// Registers a row's conversation as running.
     pub(crate) fn begin(&self, row: &NewAttempt, log: &EventLog) -> Registration {
-        let (sender, commands) = mpsc::channel(MAX_COMMANDS);
+        let (sender, commands) = mpsc::channel(MAX_COMMANDS + NOTICES);
         let live = Arc::new(Live {
             account: row.account.clone(),
             commands: sender,
@@ -102,6 +125,7 @@ impl ConversationRegistry {
                 events: Vec::new(),
             }),
             log: log.clone(),
+            uses_acd: row.info.is_some().into(),
         });
         let mut entries = self.entries.lock();
         entries.live.insert(row.conversation_id.clone(), Arc::clone(&live));
@@ -167,7 +191,7 @@ impl ConversationRegistry {
         let passed =
             self.pass(&live.account, &application, &spec.callee).map_err(CommandError::Busy)?;
         let (reply, replied) = oneshot::channel();
-        let sent = live.commands.try_send(Box::new(AddParty { spec, passed, reply })).is_ok();
+        let sent = live.command(Mail::AddParty(Box::new(AddParty { spec, passed, reply })));
         if !sent && !live.commands.is_closed() {
             return Err(CommandError::Refused(AddRefusal::AlreadyThree));
         }
@@ -195,6 +219,29 @@ impl ConversationRegistry {
             Verdict::Refuse { code, .. } => Err(Busy::Refused { code }),
             Verdict::Defer { rule, .. } => Err(Busy::Limit(rule.name().to_owned())),
         }
+    }
+
+    pub(crate) fn notify(&self, account: &AccountId, id: &ConversationId, message: Message) {
+        if let Some(live) = self.live_of(account, id) {
+            live.notify(message);
+        }
+    }
+
+    /// Sends an agent's command and waits for the result.
+    pub(crate) async fn command(
+        &self,
+        account: &AccountId,
+        id: &ConversationId,
+        message: Message,
+        invite: Option<Box<super::Invite>>,
+    ) -> Result<(), Refused> {
+        let (reply, replied) = oneshot::channel();
+        self.live_of(account, id).ok_or(Refused::NoCall)?.command(Mail::Centre(
+            message,
+            invite,
+            Some(reply),
+        ));
+        replied.await.unwrap_or(Err(Refused::CallState))
     }
 }
 

@@ -2,6 +2,7 @@
 //! order in which they happened, beside the conversation.
 
 use std::time::Duration;
+use yunling_domain::conversation::Party;
 
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -12,13 +13,13 @@ use yunling_app::conversations::status_callbacks::{LegStatus, Listener};
 
 /// Statuses that may wait for the database: those of every party that a conversation can have, so it
 /// is never full.
-const QUEUE: usize = 4 * 256;
+const QUEUE: usize = 4 * Party::MAX_LEGS as usize;
 /// How long to leave the database alone after it did not take one.
 const RETRY: Duration = Duration::from_millis(200);
 
 /// A conversation's status callbacks.
 pub(super) struct StatusOutbox {
-    queue: Option<mpsc::Sender<LegStatus>>,
+    queue: Option<mpsc::Sender<Box<LegStatus>>>,
     writing: Option<JoinHandle<()>>,
     seq: u32,
 }
@@ -56,7 +57,7 @@ impl StatusOutbox {
     pub(super) fn emit(&mut self, status: LegStatus) {
         let status = LegStatus { seq: self.next_seq(), ..status };
         if let Some(queue) = &self.queue
-            && queue.try_send(status).is_err()
+            && queue.try_send(Box::new(status)).is_err()
         {
             tracing::error!(
                 "a status callback was dropped: its queue is full or its writer is gone"
@@ -78,12 +79,12 @@ impl StatusOutbox {
 async fn write(
     app: App,
     listener: Listener,
-    mut told: mpsc::Receiver<LegStatus>,
+    mut told: mpsc::Receiver<Box<LegStatus>>,
     closing: CancellationToken,
 ) {
     while let Some(status) = told.recv().await {
         loop {
-            match conversations::queue_status(&app, &listener, &status).await {
+            match Box::pin(conversations::queue_status(&app, &listener, &status)).await {
                 Ok(_) => break,
                 Err(error) if error.is_transient() => {
                     tracing::warn!(%error, "a status callback was not stored yet");

@@ -10,6 +10,7 @@ use tracing::{Instrument, Span};
 use yunling_app::recordings::{self, End};
 use yunling_app::trace_context;
 use yunling_domain::RecordingId;
+use yunling_domain::centre::acd;
 use yunling_store::attempts::Attempt;
 use yunling_store::trace_contexts;
 use yunling_switch_contract as engine;
@@ -29,17 +30,31 @@ use crate::calls::engine::event_router::Route;
 /// How long the legs may take to end after a panic.
 const HANG_UP_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// How a conversation gets its program.
+pub(crate) enum Launch {
+    /// From its stored request, once the first leg has passed the gate.
+    Dispatched(Box<Passed>),
+    Prepared(Box<program::Program>),
+}
+
 pub(crate) async fn supervise(
     context: Arc<CallContext>,
     row: Attempt,
-    passed: Box<Passed>,
+    launch: Launch,
     registration: Registration,
 ) {
     let span = conversation_span(&context, &row).await;
     async move {
         let (live, mut route) = (Arc::clone(&registration.live), context.routes.open());
-        let running = Box::pin(run(&context, &row, &mut route, passed, registration));
+        let running = Box::pin(run(&context, &row, &mut route, launch, registration));
         let ended = AssertUnwindSafe(running).catch_unwind().await;
+        if live.uses_acd.load(std::sync::atomic::Ordering::Relaxed) {
+            context.hub.request(
+                &row.queued.account,
+                &row.queued.conversation_id,
+                acd::Request::Ended,
+            );
+        }
         let mut late = None;
         match ended {
             Ok(Ok(recording)) => late = recording,
@@ -79,12 +94,18 @@ async fn run(
     context: &CallContext,
     row: &Attempt,
     route: &mut Route,
-    passed: Box<Passed>,
+    launch: Launch,
     registration: Registration,
 ) -> Result<Option<RecordingId>, NotStarted> {
     // Boxed, so that a call in progress holds no memory for its start and end.
-    let program = Box::pin(program::load(&context.app, &row.queued, &passed)).await?;
-    let mut task = Task::new(context, row, route, passed, program, registration);
+    let (program, passed) = match launch {
+        Launch::Dispatched(passed) => (
+            Box::new(Box::pin(program::load(&context.app, &row.queued, &passed)).await?),
+            Some(passed),
+        ),
+        Launch::Prepared(program) => (program, None),
+    };
+    let mut task = Task::new(context, row, route, passed, *program, registration);
     let outcome = task.run().await?;
     Ok(Box::pin(task.finish(outcome)).await)
 }

@@ -10,12 +10,14 @@ use tokio_util::sync::CancellationToken;
 use yunling_app::conversations::status_callbacks::LegStatus;
 use yunling_app::ports::LiveLeg;
 use yunling_app::requests::click_spec::Side;
+use yunling_domain::conversation::centre::{LegInfo, Message};
 use yunling_domain::conversation::{
     Addition, CallStatus, Conversation, DialOptions, Input, LegOutcome, Outcome, Output, Party,
     Role, Timer,
 };
 use yunling_domain::event::{EventBody, KeyMeaning};
 use yunling_domain::{CallId, EndKind, IdKind, Micros, RecordingId};
+use yunling_store::attempts::AttemptLane;
 use yunling_store::attempts::{Attempt, NewAttempt};
 use yunling_switch_contract::{Command, Event, EventKind};
 
@@ -25,14 +27,17 @@ use super::leg_writer::LegWriter;
 use super::playback::Prompts;
 use super::program::{self, NotStarted, Program};
 use super::recorder::Recorder;
+use super::registry::Mail;
 use super::registry::{AddParty, Live, Registration};
 use super::status_outbox::StatusOutbox;
 use super::timers::Timers;
+use crate::calls::centre::stream::Customer;
 use crate::calls::context::CallContext;
 use crate::calls::dispatch::gate::Passed;
 use crate::calls::engine::client::EngineClient;
 use crate::calls::engine::event_router::Route;
 use crate::calls::engine::map;
+use crate::calls::runtime::CentreCall;
 use crate::calls::sip_trace;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -58,10 +63,16 @@ pub(super) struct Task<'a> {
     pub(super) recorder: Recorder,
     /// A recording that the engine had not completed when the CDR was written.
     pub(super) late: Option<RecordingId>,
-    pub(super) commands: mpsc::Receiver<Box<AddParty>>,
+    pub(super) commands: mpsc::Receiver<Box<Mail>>,
     /// The command that the state machine is deciding on.
     pending: Option<Box<AddParty>>,
-    machine: Conversation,
+    pub(super) machine: Conversation,
+    pub(super) centre: Option<Box<CentreCall>>,
+    /// For agents' call events.
+    pub(super) customer: Option<Arc<Customer>>,
+    pub(super) user_data: Option<String>,
+    /// Recordings that a later one has replaced, by number, until they end.
+    pub(super) earlier_recordings: Vec<Option<RecordingId>>,
     inputs: VecDeque<(Micros, Input)>,
     is_stopping: bool,
 }
@@ -71,11 +82,12 @@ impl<'a> Task<'a> {
         context: &'a CallContext,
         row: &'a Attempt,
         route: &'a mut Route,
-        passed: Box<Passed>,
+        passed: Option<Box<Passed>>,
         program: Program,
         registration: Registration,
     ) -> Self {
-        let Program { machine, prompts, callee, cap, listener, is_masked } = program;
+        let Program { machine, prompts, callee, cap, listener, is_masked, user_data, centre } =
+            program;
         let Registration { live, commands, .. } = registration;
         let app = &context.app;
         let anchor = Anchor::new(app.clock().now());
@@ -83,13 +95,17 @@ impl<'a> Task<'a> {
         live.view.lock().masked = is_masked;
         let written = live.statuses_written.get_or_init(CancellationToken::new);
         let writer = LegWriter::new(context, row.queued.account.clone(), Some(row.id), cap);
-        let first = if live.cancel.is_cancelled() { Input::Cancel } else { Input::Start };
+        let first = if live.cancel.is_cancelled() && centre.is_none() {
+            Input::Cancel
+        } else {
+            Input::Start
+        };
         let mut task = Self {
             context,
             row,
             route,
             prompts,
-            legs: vec![Leg::new(Party::FIRST, row.queued.clone(), writer, Some(passed))],
+            legs: vec![Leg::new(Party::FIRST, row.queued.clone(), writer, passed)],
             engine: context.engine_client(),
             timers: Timers::default(),
             outbox: StatusOutbox::start(app.clone(), listener, context.closing.clone(), written),
@@ -98,13 +114,17 @@ impl<'a> Task<'a> {
             late: None,
             commands,
             pending: None,
+            centre,
+            customer: None,
+            user_data,
+            earlier_recordings: Vec::new(),
             machine,
             inputs: VecDeque::from([(anchor.now(), first)]),
             anchor,
             is_stopping: false,
         };
         if let Some(callee) = callee {
-            task.add_leg(Party::CALLEE, callee, None);
+            task.add_leg(Party::CALLEE, callee, None, None);
         }
         task
     }
@@ -120,6 +140,10 @@ impl<'a> Task<'a> {
                         return Ok(outcome);
                     }
                 }
+            }
+            // A call that is ending answers no command.
+            if let Some(centre) = &mut self.centre {
+                centre.pending.reply = None;
             }
             self.wait().await?;
         }
@@ -141,7 +165,13 @@ impl<'a> Task<'a> {
         self.live.log.emit(at, party, body);
     }
 
-    fn add_leg(&mut self, party: Party, side: Side, passed: Option<Box<Passed>>) -> CallId {
+    pub(super) fn add_leg(
+        &mut self,
+        party: Party,
+        side: Side,
+        info: Option<LegInfo>,
+        passed: Option<Box<Passed>>,
+    ) -> CallId {
         let (call, now) =
             (CallId::new(self.context.app.ids().mint(IdKind::Call)), self.anchor.now());
         let row = NewAttempt {
@@ -152,6 +182,8 @@ impl<'a> Task<'a> {
             due_at: now,
             deadline_at: now,
             rule: None,
+            lane: AttemptLane::Talk,
+            info,
             created_at: now,
             ..self.row.queued.clone()
         };
@@ -171,7 +203,10 @@ impl<'a> Task<'a> {
                 Alarm::Channel(party) => self.try_dial(self.anchor.now(), party).await?,
             },
             begun = self.recorder.begun() => self.recording_begun(begun).await,
-            Some(command) = self.commands.recv() => self.propose(command),
+            Some(mail) = self.commands.recv() => match *mail {
+                Mail::AddParty(command) => self.propose(command),
+                Mail::Centre(message, invite, reply) => self.receive(message, invite, reply),
+            },
         }
         Ok(())
     }
@@ -219,6 +254,9 @@ impl<'a> Task<'a> {
             }
             _ => {}
         }
+        if let Some(message) = self.phone_message(party, &event.kind) {
+            self.feed_next(at, message);
+        }
         if let Some(input) = map::leg_input(&event.kind) {
             self.feed(at, Input::Leg(party, input));
         }
@@ -231,7 +269,11 @@ impl<'a> Task<'a> {
             Output::StopPlay { party, play } => self.stop_play(party, play).await,
             Output::Announce { party, what } => self.announce(at, party, what).await,
             Output::Listen { party, to } => {
-                let others = to.iter().map(|other| self.leg(*other).id.clone()).collect();
+                let others: Vec<_> = to.iter().map(|other| self.leg(*other).id.clone()).collect();
+                if self.centre.is_some() {
+                    self.leg_mut(party).hears.clone_from(&others);
+                    self.record_all().await;
+                }
                 self.engine.direct(Command::Hear { leg: self.leg(party).id.clone(), others }).await;
             }
             Output::AwaitDtmf { party, on } => {
@@ -266,12 +308,12 @@ impl<'a> Task<'a> {
                     *names = spec.voices;
                 }
                 // The client may have gone.
-                let _ = reply.send(Ok(self.add_leg(party, spec.callee, Some(passed))));
+                let _ = reply.send(Ok(self.add_leg(party, spec.callee, None, Some(passed))));
             }
             Output::NotAdded(refusal) => {
                 let _ = self.pending.take().expect("it was proposed").reply.send(Err(refusal));
             }
-            Output::Centre(_) => {}
+            Output::Centre(effect) => Box::pin(self.perform(at, *effect)).await,
             Output::Finished(outcome) => return Ok(Some(outcome)),
         }
         Ok(None)
@@ -279,6 +321,7 @@ impl<'a> Task<'a> {
 
     /// Reports a leg's status to the live view and the status callbacks.
     async fn set_status(&mut self, at: Micros, party: Party, status: CallStatus) {
+        self.follow_agents(party, status);
         let has_others = self.legs.len() > 1;
         let leg = &mut self.legs[usize::from(party.0)];
         let outcome = self.machine.leg_outcome(party).map(|outcome| leg.with_fault(outcome));
@@ -315,7 +358,11 @@ impl<'a> Task<'a> {
                 ended_at: None,
                 outcome: None,
             });
-            leg.initiated = Some(callback);
+            if callback.is_inbound {
+                self.outbox.emit(callback);
+            } else {
+                leg.initiated = Some(callback);
+            }
             return self.record_all().await;
         }
         leg.initiated
@@ -331,5 +378,10 @@ impl<'a> Task<'a> {
             CallStatus::Answered => shown.answered_at = Some(at),
             CallStatus::Completed => shown.ended_at = Some(at),
         }
+    }
+
+    /// Feeds an answer ahead of other inputs, so that it finds the state that asked for it.
+    pub(super) fn feed_next(&mut self, at: Micros, message: Message) {
+        self.inputs.push_front((at, Input::Centre(Box::new(message))));
     }
 }

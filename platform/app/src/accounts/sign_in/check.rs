@@ -58,7 +58,7 @@ pub(crate) async fn look_again(
     Ok(user.map(|user| SignedIn { user, session: Arc::clone(&known.session) }))
 }
 
-async fn is_live(app: &App, session: &str) -> Result<bool, StoreError> {
+pub(crate) async fn is_live(app: &App, session: &str) -> Result<bool, StoreError> {
     let (desk, now) = (app.sign_in_context(), app.clock().now());
     if let Some(is_live) = desk.is_live(session, now) {
         return Ok(is_live);

@@ -22,7 +22,7 @@ mod throttle;
 mod totp;
 
 pub use check::check;
-pub(crate) use check::{entitled, look_again};
+pub(crate) use check::{entitled, is_live, look_again};
 pub(crate) use context::SignInContext;
 pub use end::end;
 pub use list::list;
@@ -30,7 +30,7 @@ pub use me::{Me, me};
 pub(crate) use open::open;
 pub use open::{Client, Opened};
 pub use password::{AccountChoice, Answer, Wish, with_password};
-pub(crate) use password::{confirm as confirm_password, hash, take_link};
+pub(crate) use password::{check_agent_password, confirm as confirm_password, hash, take_link};
 pub use refresh::refresh;
 pub use second_factor::{
     Begun, begin as begin_second_factor, confirm as confirm_second_factor,

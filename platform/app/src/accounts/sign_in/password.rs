@@ -213,3 +213,25 @@ async fn hashing<T: Send + 'static>(
     let _place = app.sign_in_context().hashing.acquire().await.map_err(|error| failed(&error))?;
     tokio::task::spawn_blocking(work).await.map_err(|error| failed(&error))
 }
+
+/// Checks an agent's password. An unknown agent takes as long and is throttled alike.
+pub(crate) async fn check_agent_password(
+    app: &App,
+    name: &str,
+    hash: Option<PasswordHash>,
+    password: Plain,
+    client: &Client,
+) -> Result<(), AppError> {
+    // A whole shift signs in from one address at once, so only tries in progress may count.
+    static IN_PROGRESS: tokio::sync::Semaphore = tokio::sync::Semaphore::const_new(2);
+    let _turn = IN_PROGRESS.acquire().await;
+    let tries = tries(name, client);
+    take_try(app, &tries)?;
+    if !hashing(app, move || hash.unwrap_or_else(PasswordHash::of_nobody).matches(&password))
+        .await?
+    {
+        return Err(AppError::new(SIGN_IN_REFUSED));
+    }
+    app.sign_in_context().throttle().forgive(&tries);
+    Ok(())
+}

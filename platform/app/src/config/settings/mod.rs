@@ -9,6 +9,7 @@ mod load;
 mod mail;
 mod media;
 mod oidc;
+mod phones;
 mod recordings;
 mod request_log;
 mod sip_trace;
@@ -20,6 +21,7 @@ pub use exports::Exports;
 pub use mail::{Mail, Sender};
 pub use media::Media;
 pub use oidc::OidcProvider;
+pub use phones::{IceServer, Phones};
 pub use recordings::{ObjectStore, Recordings, StoreKind};
 pub use request_log::RequestLogRule;
 pub use sip_trace::{Keep, SipTraceRule};
@@ -51,6 +53,9 @@ pub struct Settings {
     pub sip: Sip,
     /// The media side.
     pub rtp: Rtp,
+    /// Agents' phones.
+    #[serde(default)]
+    pub phones: Phones,
     /// How callbacks are delivered.
     #[serde(default)]
     pub callbacks: Callbacks,

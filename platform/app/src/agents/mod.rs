@@ -1,0 +1,22 @@
+//! Agents at work: their sessions, operations and live state, and calls dialled into queues.
+
+mod operate;
+pub mod queue_calls;
+pub mod session;
+
+use yunling_domain::error_code;
+
+use crate::ports::Centre;
+use crate::{App, AppError};
+
+pub use self::operate::{
+    agent_ref, check_destination, is_supervisor, number_token, operate, operate_as, state,
+    wallboard,
+};
+
+fn centre(app: &App) -> Result<&dyn Centre, AppError> {
+    app.centre().ok_or_else(|| {
+        AppError::new(error_code::CONVERSATION_ELSEWHERE)
+            .with_detail("send contact-centre requests to the node with the calls role")
+    })
+}

@@ -1,0 +1,232 @@
+//! Authorises, audits and performs agents' operations, for CTI and the REST API.
+
+use std::sync::Arc;
+
+use serde_json::{Value, json};
+use yunling_domain::centre::Agent;
+use yunling_domain::centre::acd::{AgentView, QueueView};
+use yunling_domain::centre::operation::BadParam;
+use yunling_domain::centre::operation::{Operation, Params, Refused};
+use yunling_domain::{AccountId, ConversationId, Number, error_code};
+use yunling_store::audit::AuditEntry;
+use yunling_store::{Lane, StoreError};
+
+use crate::accounts::sign_in;
+use crate::auth::{Dial, ReadCalls};
+use crate::config::directory::Account;
+use crate::config::documents::Role;
+use crate::ports::AgentRef;
+use crate::secrets::{Plain, Sealed};
+use crate::{App, AppError, Granted};
+
+use super::centre;
+use crate::click_to_call::submit::gate;
+
+fn supervises(role: Role) -> bool {
+    matches!(role, Role::Supervisor | Role::Admin | Role::Owner | Role::Operator)
+}
+
+fn forbidden() -> AppError {
+    AppError::new(error_code::SCOPE_MISSING)
+        .with_detail("requires the role supervisor, admin or owner")
+}
+
+fn unknown() -> AppError {
+    AppError::new(error_code::NOT_FOUND).with_detail("no such agent")
+}
+
+/// Whether the agent's user may monitor, whisper and barge.
+pub fn is_supervisor(app: &App, agent: &AgentRef) -> bool {
+    let directory = app.directory();
+    let email = directory
+        .account(&agent.account)
+        .and_then(|account| account.routing.agents.get(&agent.number)?.user.as_ref());
+    email
+        .and_then(|email| sign_in::entitled(app, &agent.account, email))
+        .is_some_and(|user| supervises(user.role))
+}
+
+/// An opaque stand-in for a number, which `callOut` accepts within the account.
+pub fn number_token(app: &App, account: &AccountId, number: &str) -> String {
+    app.keyring()
+        .seal(&token_place(account), &Plain::new(number), app.random())
+        .as_stored()
+        .to_owned()
+}
+
+fn token_place(account: &AccountId) -> String {
+    format!("number/{account}")
+}
+
+/// Applies the outbound policy to a number before the agent's phone is rung.
+pub fn check_destination(
+    app: &App,
+    agent: &AgentRef,
+    field: &str,
+    to: &Number,
+) -> Result<(), AppError> {
+    let directory = app.directory();
+    let application = directory
+        .application(&agent.account, &agent.application)
+        .ok_or_else(|| AppError::new(error_code::UNKNOWN_APPLICATION))?;
+    let config = directory
+        .account(&agent.account)
+        .and_then(|account| account.routing.agents.get(&agent.number))
+        .ok_or_else(unknown)?;
+    match gate::ask(
+        app,
+        application,
+        (field, to),
+        ("caller_id", config.caller_id.as_ref()),
+        app.clock().now(),
+    ) {
+        // A pool's caller ID, and so its trunks, are chosen when the leg is dialled.
+        Err(error)
+            if config.caller_id_pool.is_none()
+                || [error_code::EMERGENCY_NUMBER, error_code::DESTINATION_NOT_ALLOWED]
+                    .contains(&error.code) =>
+        {
+            Err(error)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Performs an operation of an authenticated agent. `who` is their name in the audit log.
+pub async fn operate(
+    app: &App,
+    agent: &AgentRef,
+    who: &str,
+    page: Option<&str>,
+    mut operation: Operation,
+) -> Result<Option<ConversationId>, AppError> {
+    let centre = centre(app)?;
+    match &mut operation {
+        Operation::Supervise { .. } if !is_supervisor(app, agent) => return Err(forbidden()),
+        Operation::Supervise { mode, agent: target } => {
+            // Audited first, so that nobody listens without a record.
+            let conversation = centre
+                .agent(&agent.account, target)
+                .and_then(|view| view.conversation)
+                .ok_or(Refused::TargetUnavailable)?;
+            audit(
+                app,
+                &agent.account,
+                who,
+                mode.name(),
+                target,
+                json!({ "agentNo": agent.number, "conversationId": conversation }),
+            )
+            .await?;
+        }
+        Operation::CallOut { number, .. } => {
+            app.takes_requests()?;
+            if let Ok(plain) = app
+                .keyring()
+                .unseal(&token_place(&agent.account), &Sealed::of_stored(number.as_str()))
+            {
+                plain.expose().clone_into(number);
+            }
+        }
+        _ => {}
+    }
+    centre.operate(agent, page, operation).await
+}
+
+/// Performs an operation through the REST API. A user acts as their own agent; a supervisor may
+/// also change another agent's status. An API credential acts as any agent.
+pub async fn operate_as(
+    app: &App,
+    caller: &Granted<Dial>,
+    number: &str,
+    action: &str,
+    params: Params<'_>,
+) -> Result<Option<ConversationId>, AppError> {
+    let directory = app.directory();
+    let account = directory.account(caller.account()).ok_or_else(unknown)?;
+    let config = account.routing.agents.get(number).ok_or_else(unknown)?;
+    let operation = Operation::parse(action, params).map_err(|error| {
+        if error.field == "op" { BadParam { field: "action".to_owned(), ..error } } else { error }
+    })?;
+    let is_status = matches!(operation, Operation::Status(_));
+    let user = caller.user().map(|user| &user.user);
+    let is_own = user.is_some_and(|user| {
+        user.account == account.id && config.user.as_deref() == Some(&*user.email)
+    });
+    if !is_own && user.is_some_and(|user| !(is_status && supervises(user.role))) {
+        return Err(forbidden());
+    }
+    let agent = agent_ref(app, account, config, params.text("appSid", 64)?)?;
+    let conversation = operate(app, &agent, caller.who(), None, operation).await?;
+    if is_status && !is_own {
+        audit(app, &account.id, caller.who(), action, number, json!({})).await?;
+    }
+    Ok(conversation)
+}
+
+/// The named application, else that of the agent's sign-in, else their first.
+pub fn agent_ref(
+    app: &App,
+    account: &Account,
+    agent: &Agent,
+    named: Option<String>,
+) -> Result<AgentRef, AppError> {
+    let current = app
+        .centre()
+        .and_then(|centre| centre.agent(&account.id, &agent.number)?.sign_in)
+        .map(|sign_in| sign_in.application);
+    let allowed = account.applications.keys().filter(|id| {
+        agent.works_for(id) && named.as_ref().is_none_or(|named| named == id.as_str())
+    });
+    let application = allowed.min_by_key(|id| (Some(*id) != current.as_ref(), *id)).cloned();
+    let application = application.ok_or_else(|| {
+        AppError::field(
+            error_code::UNKNOWN_APPLICATION,
+            "appSid",
+            "expected an application of this agent",
+        )
+    })?;
+    Ok(AgentRef { account: account.id.clone(), application, number: Arc::clone(&agent.number) })
+}
+
+async fn audit(
+    app: &App,
+    account: &AccountId,
+    who: &str,
+    action: &str,
+    agent: &str,
+    detail: Value,
+) -> Result<(), StoreError> {
+    let entry = AuditEntry {
+        at: app.clock().now(),
+        account: account.clone(),
+        who: who.to_owned(),
+        action: format!("agent.{action}"),
+        object: format!("agent/{agent}"),
+        detail,
+    };
+    app.store()
+        .writer()
+        .write(Lane::Live, move |tx| {
+            Box::pin(async move { yunling_store::audit::append(tx, &entry).await })
+        })
+        .await
+}
+
+/// One agent's live state.
+pub fn state(app: &App, caller: &Granted<ReadCalls>, number: &str) -> Result<AgentView, AppError> {
+    app.directory()
+        .account(caller.account())
+        .filter(|account| account.routing.agents.contains_key(number))
+        .ok_or_else(unknown)?;
+    centre(app)?.agent(caller.account(), number).ok_or_else(unknown)
+}
+
+/// The live state of every queue and agent.
+pub fn wallboard(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+) -> Result<(Vec<QueueView>, Vec<AgentView>), AppError> {
+    let centre = centre(app)?;
+    Ok((centre.queues(caller.account()), centre.agents(caller.account())))
+}

@@ -1,0 +1,154 @@
+//! Back-end outbound: customers who are dialled when an agent of a queue is free.
+
+use std::sync::Arc;
+
+use yunling_domain::campaign::Variables;
+use yunling_domain::centre::acd::Ticket;
+use yunling_domain::centre::operation::Params;
+use yunling_domain::{ApplicationId, ConversationId, IdKind, Number, error_code, policy};
+use yunling_store::centre::queue_calls;
+use yunling_store::centre::queue_calls::QueueCall;
+use yunling_store::{Lane, RequestKind, StoreError};
+
+use crate::auth::{Dial, ReadCalls};
+use crate::config::directory::Account;
+use crate::{App, AppError, Granted};
+
+use super::centre;
+use crate::click_to_call::submit::gate;
+use crate::compliance::{callee_caps, number_privacy};
+use crate::requests::idempotency::{Idempotency, Once, Repeatable};
+
+/// The most customers of one queue that wait to be dialled.
+const MAX_PENDING: usize = 10_000;
+const RETRY_S: u32 = 60;
+
+/// Validates and stores a call, and returns the ID that its conversation will have.
+pub async fn submit(
+    app: &App,
+    caller: &Granted<Dial>,
+    params: Params<'_>,
+    idempotency: Option<Idempotency>,
+) -> Result<Once<ConversationId>, AppError> {
+    let repeatable = Repeatable::new(app, caller, "createQueueCall", idempotency);
+    if let Some(earlier) = repeatable.earlier().await? {
+        return Ok(earlier);
+    }
+    app.takes_requests()?;
+    let (directory, now) = (app.directory(), app.clock().now());
+    let account =
+        directory.account(caller.account()).ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
+    let application = account.applications.get(&ApplicationId::new(params.required("appSid", 64)?));
+    let application = application.ok_or_else(|| {
+        AppError::field(error_code::UNKNOWN_APPLICATION, "appSid", "no such application")
+    })?;
+    let unknown = |field: &str| {
+        AppError::field(error_code::UNKNOWN_REFERENCE, field, "does not exist in this account")
+    };
+    let (queue, _) = account
+        .routing
+        .queues
+        .get_key_value(params.required("queue", 64)?.as_str())
+        .ok_or_else(|| unknown("queue"))?;
+    let number = |field: &str, text: String| {
+        Number::parse_dialable(&text)
+            .map_err(|error| AppError::field(error_code::BAD_NUMBER, field, error.to_string()))
+    };
+    let to = number("to", params.required("to", 64)?)?;
+    let from = params.text("from", 64)?.map(|text| number("from", text)).transpose()?;
+    let caller_id_pool = params.text("fromPool", 64)?;
+    if caller_id_pool.as_ref().is_some_and(|pool| !account.caller_id_pools.contains_key(pool)) {
+        return Err(unknown("fromPool"));
+    }
+    gate::ask(app, application, ("to", &to), ("from", from.as_ref()), now)?;
+    if let Some((code, rule)) = refusal(app, account, &to).await? {
+        return Err(AppError::field(code, "to", rule.en()));
+    }
+    let centre = centre(app)?;
+    if centre
+        .queues(&account.id)
+        .iter()
+        .any(|view| view.queue.name == *queue && view.to_dial >= MAX_PENDING)
+    {
+        return Err(AppError::field(
+            error_code::QUEUE_FULL,
+            "queue",
+            format!("already has {MAX_PENDING} customers to dial"),
+        )
+        .retry_after(RETRY_S));
+    }
+    let call = QueueCall {
+        id: ConversationId::new(app.ids().mint(IdKind::Conversation)),
+        to,
+        from,
+        caller_id_pool,
+        ticket: Ticket {
+            priority: Ticket::BACKGROUND,
+            ..Ticket::new(Arc::clone(queue), application.id.clone(), now)
+        },
+        variables: Variables::new(),
+        user_data: params.text("userData", 256)?,
+        is_call_back: false,
+        is_masked: false,
+        tries: 0,
+        due_at: now,
+    };
+    let (id, stored) = (account.id.clone(), call.clone());
+    let answer = repeatable
+        .write(call.id.clone(), move |tx| {
+            Box::pin(async move { queue_calls::insert(tx, &id, &stored).await })
+        })
+        .await?;
+    if !answer.replayed {
+        centre.add_queue_call(&account.id, call);
+    }
+    Ok(answer)
+}
+
+/// Checks the do-not-call list and the caps, at submission and again before dialling.
+pub async fn refusal(
+    app: &App,
+    account: &Account,
+    to: &Number,
+) -> Result<Option<(yunling_domain::ErrorCode, policy::Rule)>, StoreError> {
+    Ok(policy::ask_of_callee(
+        callee_caps::gather(app, account, RequestKind::Notice, to, app.clock().now()).await?,
+    )
+    .err())
+}
+
+/// The pending calls and call-backs, oldest first, each with the number that the caller may see.
+pub async fn list(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+) -> Result<Vec<(QueueCall, String)>, AppError> {
+    let shown = |call: QueueCall| {
+        let to = if call.is_masked && !number_privacy::sees_all(caller) {
+            yunling_domain::numbers::masked(call.to.national())
+        } else {
+            call.to.to_string()
+        };
+        (call, to)
+    };
+    Ok(queue_calls::all(app.store().reader(), caller.account())
+        .await?
+        .into_iter()
+        .map(shown)
+        .collect())
+}
+
+/// Withdraws a call that is not being dialled.
+pub async fn cancel(app: &App, caller: &Granted<Dial>, id: ConversationId) -> Result<(), AppError> {
+    let account = caller.account().clone();
+    if !app.centre().is_some_and(|centre| centre.cancel_queue_call(&account, &id)) {
+        return Err(AppError::new(error_code::NOT_FOUND)
+            .with_detail("no such call is waiting to be dialled"));
+    }
+    Ok(app
+        .store()
+        .writer()
+        .write_patiently(Lane::Live, move |tx| {
+            Box::pin(async move { queue_calls::delete(tx, &account, &id).await })
+        })
+        .await?)
+}

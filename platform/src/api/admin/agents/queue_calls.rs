@@ -1,0 +1,168 @@
+//! Customers to dial into a queue.
+
+use poem::web::Data;
+use poem_openapi::param::Path;
+use poem_openapi::payload::Json;
+use poem_openapi::{ApiResponse, Object, OpenApi};
+use yunling_app::auth::{Dial, ReadCalls};
+use yunling_app::{App, agents};
+use yunling_domain::ConversationId;
+use yunling_domain::centre::operation::Params;
+
+use crate::api::admin::Problem;
+use crate::api::admin::body::JsonBody;
+use crate::api::admin::caller::Caller;
+use crate::api::admin::once::OnceAnswer;
+use crate::api::idempotency_key::IdempotencyKey;
+use crate::api::tags::Tags;
+
+use crate::api::admin::once::keyed;
+use crate::api::admin::query::shown;
+
+/// A customer to dial when an agent is free.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
+struct NewQueueCall {
+    /// The application.
+    app_sid: String,
+    /// The queue.
+    queue: String,
+    /// The customer's number.
+    to: String,
+    /// The caller ID. Default: the application's first.
+    from: Option<String>,
+    /// A pool to choose the caller ID from.
+    from_pool: Option<String>,
+    /// Returned in events and the CDR. At most 256 bytes.
+    user_data: Option<String>,
+}
+
+/// A stored queue call.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
+struct AcceptedQueueCall {
+    /// The ID of the queue call, and of its conversation once it is dialled.
+    conversation_sid: String,
+}
+
+/// A customer who has not been reached yet.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
+struct QueueCall {
+    /// The queue call's ID.
+    id: String,
+    /// The queue.
+    queue: String,
+    /// The customer's number.
+    to: String,
+    /// Whether the customer asked for the call.
+    is_call_back: bool,
+    /// How often it was dialled.
+    tries: i32,
+    /// Its place in the queue, RFC 3339.
+    queued_at: String,
+}
+
+/// The pending queue calls.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
+struct QueueCalls {
+    /// Oldest first.
+    calls: Vec<QueueCall>,
+}
+
+#[derive(ApiResponse)]
+enum Stored {
+    /// The call is stored.
+    #[oai(status = 201)]
+    Created(Json<AcceptedQueueCall>),
+}
+
+#[derive(ApiResponse)]
+enum Cancelled {
+    /// The customer will not be dialled.
+    #[oai(status = 204)]
+    NoContent,
+}
+
+pub(crate) struct QueueCallsApi;
+
+#[OpenApi]
+impl QueueCallsApi {
+    /// Dial a customer into a queue
+    ///
+    /// The customer is dialled once, when the queue is open, an agent is free and no caller waits.
+    /// A queue holds at most 10,000 such calls, for up to 10 days. Scope `calls:dial`.
+    #[oai(
+        path = "/api/v1/queue-calls",
+        method = "post",
+        operation_id = "createQueueCall",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn create_queue_call(
+        &self,
+        caller: Caller<Dial>,
+        app: Data<&App>,
+        /// Repeating a request with the same key returns the first result.
+        #[oai(name = "Idempotency-Key")]
+        idempotency_key: IdempotencyKey,
+        body: JsonBody<NewQueueCall>,
+    ) -> Result<OnceAnswer<Stored>, Problem> {
+        let key = keyed(&idempotency_key, "", &body.0)?;
+        let stored =
+            agents::queue_calls::submit(&app, &caller.0, Params(&super::fields(&body.0)), key)
+                .await?;
+        Ok(OnceAnswer::of(stored, |id| {
+            Stored::Created(Json(AcceptedQueueCall { conversation_sid: id.to_string() }))
+        }))
+    }
+
+    /// List pending queue calls
+    ///
+    /// Includes promised call-backs. Scope `calls:read`.
+    #[oai(
+        path = "/api/v1/queue-calls",
+        method = "get",
+        operation_id = "getQueueCalls",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn get_queue_calls(
+        &self,
+        caller: Caller<ReadCalls>,
+        app: Data<&App>,
+    ) -> Result<Json<QueueCalls>, Problem> {
+        let calls =
+            agents::queue_calls::list(&app, &caller.0).await?.into_iter().map(|(call, to)| {
+                QueueCall {
+                    id: call.id.to_string(),
+                    queue: call.ticket.queue.to_string(),
+                    to,
+                    is_call_back: call.is_call_back,
+                    tries: call.tries,
+                    queued_at: shown(call.ticket.entered_at),
+                }
+            });
+        Ok(Json(QueueCalls { calls: calls.collect() }))
+    }
+
+    /// Cancel a queue call
+    ///
+    /// Works until the customer is dialled. No CDR is written. Scope `calls:dial`.
+    #[oai(
+        path = "/api/v1/queue-calls/:queueCallId",
+        method = "delete",
+        operation_id = "cancelQueueCall",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn cancel_queue_call(
+        &self,
+        caller: Caller<Dial>,
+        app: Data<&App>,
+        /// The queue call's ID.
+        #[oai(name = "queueCallId")]
+        id: Path<String>,
+    ) -> Result<Cancelled, Problem> {
+        agents::queue_calls::cancel(&app, &caller.0, ConversationId::new(id.0)).await?;
+        Ok(Cancelled::NoContent)
+    }
+}

@@ -1,0 +1,120 @@
+//! Stores the contact centre's changes in order, so that no call waits for the database.
+
+use std::time::Duration;
+
+use serde_json::Value;
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
+use yunling_app::App;
+use yunling_domain::centre::Name;
+use yunling_domain::centre::acd::{Activity, SignIn};
+use yunling_domain::conversation::centre::Visit;
+use yunling_domain::{AccountId, ConversationId, Micros};
+use yunling_store::centre::{queue_calls, visits};
+use yunling_store::deliveries::NewDelivery;
+use yunling_store::{DatabaseTransaction, Lane, StoreError, deliveries};
+
+use yunling_store::centre::agents as stored;
+
+const CAPACITY: usize = 200_000;
+const BATCH: usize = 100;
+const RETRY: Duration = Duration::from_millis(200);
+
+#[derive(Debug, Clone)]
+pub(crate) enum Entry {
+    Period(Name, Activity, Option<SignIn>, Micros),
+    Visit(ConversationId, Visit),
+    /// The visit, milliseconds of wrap-up, and a disposition.
+    WrapUp(ConversationId, u16, i64, Option<String>),
+    Bindings(Name, Value, Micros),
+    QueueCallDone(ConversationId),
+    Callback(NewDelivery),
+    /// Cancelled once everything before it is stored.
+    Flush(CancellationToken),
+}
+
+pub(crate) struct Journal(mpsc::Sender<(AccountId, Entry)>);
+
+impl Journal {
+    pub(super) fn start(app: App) -> Self {
+        let (sender, mut entries) = mpsc::channel(CAPACITY);
+        tokio::spawn(async move {
+            let mut batch = Vec::new();
+            while entries.recv_many(&mut batch, BATCH).await > 0 {
+                if write(&app, &batch).await.is_err() {
+                    // One invalid entry must not lose the others.
+                    for entry in batch.chunks(1) {
+                        if let Err(error) = write(&app, entry).await {
+                            tracing::error!(%error, "failed to store a contact-centre change");
+                        }
+                    }
+                }
+                for (_, entry) in batch.drain(..) {
+                    match entry {
+                        Entry::Flush(done) => done.cancel(),
+                        Entry::Callback(_) => app.poke().deliveries(),
+                        _ => {}
+                    }
+                }
+            }
+        });
+        Self(sender)
+    }
+
+    pub(crate) fn add(&self, account: &AccountId, entry: Entry) {
+        if self.0.try_send((account.clone(), entry)).is_err() {
+            metrics::counter!("yunling_centre_changes_dropped_total").increment(1);
+        }
+    }
+
+    /// Waits, at most for `timeout`, until all earlier entries are stored.
+    pub(crate) async fn flush(&self, timeout: Duration) {
+        let done = CancellationToken::new();
+        self.add(&AccountId::new(""), Entry::Flush(done.clone()));
+        let _ = tokio::time::timeout(timeout, done.cancelled()).await;
+    }
+}
+
+async fn write(app: &App, batch: &[(AccountId, Entry)]) -> Result<(), StoreError> {
+    if batch.iter().all(|(_, entry)| matches!(entry, Entry::Flush(_))) {
+        return Ok(());
+    }
+    loop {
+        let (batch, node) = (batch.to_vec(), app.settings().node.0);
+        let written = app.store().writer().write_patiently(Lane::Record, move |tx| {
+            Box::pin(async move {
+                for (account, entry) in batch {
+                    store(tx, &account, node, entry).await?;
+                }
+                Ok(())
+            })
+        });
+        match written.await {
+            Err(error) if error.is_transient() => tokio::time::sleep(RETRY).await,
+            result => return result,
+        }
+    }
+}
+
+async fn store(
+    tx: &DatabaseTransaction,
+    account: &AccountId,
+    node: yunling_domain::NodeNumber,
+    entry: Entry,
+) -> Result<(), StoreError> {
+    match entry {
+        Entry::Period(agent, activity, sign_in, at) => {
+            stored::start_period(tx, account, &agent, activity, sign_in.as_ref(), at).await
+        }
+        Entry::Visit(id, visit) => visits::put(tx, account, &id, &visit).await,
+        Entry::WrapUp(id, visit, ms, disposition) => {
+            visits::wrap_up(tx, account, (&id, visit), ms, disposition.as_deref()).await
+        }
+        Entry::Bindings(agent, bindings, at) => {
+            stored::set_bindings(tx, account, &agent, node, bindings, at).await
+        }
+        Entry::QueueCallDone(id) => queue_calls::delete(tx, account, &id).await,
+        Entry::Callback(delivery) => deliveries::insert(tx, account, &delivery).await,
+        Entry::Flush(_) => Ok(()),
+    }
+}

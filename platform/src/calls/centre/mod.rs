@@ -1,0 +1,231 @@
+//! The live contact centre: each account's ACD, its agents' event streams, and new calls.
+//!
+//! An account's state is behind one lock, which is never held across I/O. Changes are stored in
+//! order by the journal.
+
+mod inbound;
+pub(super) mod journal;
+mod operations;
+mod outbound;
+mod phones;
+mod start;
+pub(crate) mod stream;
+
+use std::collections::HashMap;
+use std::sync::{Arc, OnceLock, Weak};
+use std::time::Duration;
+
+use parking_lot::Mutex;
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
+use yunling_app::config::directory::Account;
+use yunling_app::ports::AgentRef;
+use yunling_app::{App, AppError};
+use yunling_domain::centre::acd::{Acd, Activity};
+use yunling_domain::centre::{Name, acd};
+use yunling_domain::conversation::centre::Message;
+use yunling_domain::{AccountId, ConversationId, Micros, error_code};
+use yunling_store::StoreError;
+use yunling_store::centre::queue_calls;
+use yunling_switch_contract::Incoming;
+
+use crate::calls::centre::journal::Entry;
+use crate::calls::centre::stream::Stream;
+use crate::calls::context::CallContext;
+
+use yunling_store::centre::agents as stored;
+
+const TICK: Duration = Duration::from_millis(100);
+const MAX_PENDING_INVITES: usize = 1_024;
+const START_TIMEOUT: Duration = Duration::from_secs(5);
+
+pub(crate) struct Hub {
+    pub(crate) app: App,
+    accounts: Mutex<HashMap<AccountId, Arc<Mutex<AccountState>>>>,
+    /// Set once the stored state is loaded and the last run's calls are known.
+    context: OnceLock<Weak<CallContext>>,
+    started: CancellationToken,
+    invites: mpsc::Sender<Box<Incoming>>,
+    pending_invites: Mutex<Option<mpsc::Receiver<Box<Incoming>>>>,
+    pub(super) journal: journal::Journal,
+    asker: OnceLock<yunling_workers::Asker>,
+}
+
+impl std::fmt::Debug for Hub {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Hub")
+    }
+}
+
+#[derive(Default)]
+struct AccountState {
+    acd: Acd,
+    streams: HashMap<Name, Stream>,
+    /// By the conversation ID of their next or current try.
+    outbound: HashMap<ConversationId, outbound::Pending>,
+}
+
+impl Hub {
+    pub(super) fn new(app: &App) -> Arc<Self> {
+        let (invites, pending) = mpsc::channel(MAX_PENDING_INVITES);
+        let hub = Arc::new(Self {
+            app: app.clone(),
+            accounts: Mutex::default(),
+            context: OnceLock::new(),
+            started: CancellationToken::new(),
+            invites,
+            pending_invites: Mutex::new(Some(pending)),
+            journal: journal::Journal::start(app.clone()),
+            asker: OnceLock::new(),
+        });
+        app.set_centre(Arc::clone(&hub) as _);
+        hub
+    }
+
+    /// Loads agents' sign-ins, registrations and call-backs.
+    pub(super) async fn restore(&self, context: &Arc<CallContext>) -> Result<(), StoreError> {
+        let (reader, now) = (self.app.store().reader(), self.app.clock().now());
+        for account in self.centres() {
+            let agents = stored::current(reader, &account.id, now.day_start(account.zone)).await?;
+            let calls = queue_calls::all(reader, &account.id).await?;
+            self.with(&account.id, |state, now| {
+                for (agent, sign_in, calls) in agents {
+                    state.acd.restore(&agent, sign_in, calls);
+                    if state
+                        .acd
+                        .agent(&agent)
+                        .is_none_or(|view| view.activity == Activity::SignedOff)
+                    {
+                        self.journal.add(
+                            &account.id,
+                            Entry::Period(agent.into(), Activity::SignedOff, None, now),
+                        );
+                    }
+                }
+                calls
+                    .into_iter()
+                    .for_each(|call| self.queue_outbound(&account.id, state, call, None));
+            });
+            phones::restore(context, &account.id).await?;
+        }
+        let _ = self.context.set(Arc::downgrade(context));
+        self.started.cancel();
+        Ok(())
+    }
+
+    fn centres(&self) -> Vec<Arc<Account>> {
+        self.app
+            .directory()
+            .accounts()
+            .filter(|account| {
+                !account.routing.agents.is_empty() || !account.routing.queues.is_empty()
+            })
+            .cloned()
+            .collect()
+    }
+
+    /// Accepts inbound calls and runs the ACD's timers.
+    pub(super) async fn run(context: Arc<CallContext>) {
+        let hub = &context.hub;
+        let Some(mut invites) = hub.pending_invites.lock().take() else { return };
+        hub.started.cancelled().await;
+        let mut tick = tokio::time::interval(TICK);
+        tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut changes = hub.app.directory_moves();
+        loop {
+            tokio::select! {
+                Some(incoming) = invites.recv() => inbound::receive(&context, *incoming),
+                Ok(()) = changes.changed() => hub.centres().iter().for_each(|account| drop(hub.state(&account.id))),
+                _ = tick.tick() => {
+                    let accounts: Vec<AccountId> = hub.accounts.lock().keys().cloned().collect();
+                    for account in accounts { hub.with(&account, |state, now| hub.expire_outbound(&account, state, now)); }
+                }
+            }
+        }
+    }
+
+    pub(super) fn incoming(&self, call: Incoming) -> bool {
+        self.invites.try_send(Box::new(call)).is_ok()
+    }
+
+    fn context(&self) -> Option<Arc<CallContext>> {
+        self.context.get()?.upgrade()
+    }
+
+    /// Waits briefly for a node that is still starting.
+    pub(crate) async fn ready(&self) -> Result<Arc<CallContext>, AppError> {
+        let _ = tokio::time::timeout(START_TIMEOUT, self.started.cancelled()).await;
+        self.context().ok_or_else(|| AppError::new(error_code::SHUTTING_DOWN))
+    }
+
+    pub(super) fn asker(&self) -> &yunling_workers::Asker {
+        self.asker.get_or_init(|| yunling_workers::Asker::new(&self.app))
+    }
+
+    fn state(&self, account: &AccountId) -> Arc<Mutex<AccountState>> {
+        Arc::clone(self.accounts.lock().entry(account.clone()).or_default())
+    }
+
+    /// Changes an account's state, then routes calls and performs the ACD's effects.
+    fn with<T>(&self, account: &AccountId, act: impl FnOnce(&mut AccountState, Micros) -> T) -> T {
+        let state = self.state(account);
+        let state = &mut *state.lock();
+        let now = self.app.clock().now();
+        state.acd.configure(
+            &self
+                .app
+                .directory()
+                .account(account)
+                .map(|account| Arc::clone(&account.routing))
+                .unwrap_or_default(),
+            now,
+        );
+        let result = act(state, now);
+        let Some(context) = self.context() else { return result };
+        for effect in state.acd.settle(now) {
+            match effect {
+                acd::Effect::Notify(id, notice) => {
+                    context.conversations.notify(account, &id, Message::Acd(notice))
+                }
+                acd::Effect::Dial(id) => outbound::dial(&context, account, state, id),
+                acd::Effect::Status(number, event) => {
+                    let agent = AgentRef {
+                        account: account.clone(),
+                        application: event.sign_in.application.clone(),
+                        number,
+                    };
+                    self.stream(state, &agent).publish_status(self, &agent, &event);
+                }
+                acd::Effect::Changed { agent, activity, sign_in } => {
+                    self.journal.add(account, Entry::Period(agent, activity, sign_in, now))
+                }
+                acd::Effect::WrappedUp { conversation, visit, ms } => {
+                    self.journal.add(account, Entry::WrapUp(conversation, visit, ms, None))
+                }
+            }
+        }
+        result
+    }
+
+    fn stream<'a>(&self, state: &'a mut AccountState, agent: &AgentRef) -> &'a mut Stream {
+        state.streams.entry(Arc::clone(&agent.number)).or_insert_with(|| Stream::new(&self.app))
+    }
+
+    /// Uses an agent's stream without touching the ACD.
+    pub(crate) fn with_stream<T>(&self, agent: &AgentRef, act: impl FnOnce(&mut Stream) -> T) -> T {
+        act(self.stream(&mut self.state(&agent.account).lock(), agent))
+    }
+
+    /// Passes a conversation's request to the ACD.
+    pub(super) fn request(
+        &self,
+        account: &AccountId,
+        id: &ConversationId,
+        request: acd::Request,
+    ) -> Option<acd::Notice> {
+        self.with(account, |state, now| {
+            self.follow_outbound(account, state, id, &request);
+            state.acd.request(id, request, now)
+        })
+    }
+}

@@ -1,0 +1,188 @@
+//! Performs agents' operations.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use yunling_app::ports::{AgentRef, Operating};
+use yunling_app::{App, AppError, agents};
+use yunling_domain::centre::Destination;
+use yunling_domain::centre::acd::{Activity, AgentView, QueueView};
+use yunling_domain::centre::operation::{CallControl, Operation, Refused};
+use yunling_domain::conversation::centre::{Command, Message, Origin};
+use yunling_domain::{AccountId, ConversationId, Number, error_code};
+use yunling_store::centre::queue_calls::QueueCall;
+
+use crate::calls::Hub;
+use crate::calls::centre::journal::Entry;
+use crate::calls::centre::start::Start;
+use crate::calls::context::CallContext;
+use crate::calls::runtime::CentreCall;
+
+use yunling_app::ports::Centre;
+
+/// A status change is stored before its reply, unless the database is slow.
+const STORE_TIMEOUT: Duration = Duration::from_millis(20);
+
+impl Centre for Hub {
+    fn operate<'a>(
+        &'a self,
+        agent: &'a AgentRef,
+        page: Option<&'a str>,
+        operation: Operation,
+    ) -> Operating<'a> {
+        Box::pin(async move {
+            let (context, AgentRef { account, application, number }) = (self.ready().await?, agent);
+            let view = |number: &str| self.agent(account, number);
+            if let (Some(page), Operation::CallOut { .. } | Operation::Supervise { .. }) =
+                (page, &operation)
+            {
+                self.with_stream(agent, |stream| stream.prefer(page));
+            }
+            match operation {
+                Operation::Status(change) => {
+                    self.with(account, |state, now| {
+                        state.acd.change_status(number, change, application, now)
+                    })?;
+                    self.journal.flush(STORE_TIMEOUT).await;
+                }
+                Operation::CallOut { number, user_data } => {
+                    return call_out(&context, agent, &number, user_data).await.map(Some);
+                }
+                Operation::Answer => self.answer(agent, page)?,
+                Operation::Disposition(disposition) => self.set_disposition(agent, disposition)?,
+                Operation::Call(control) => {
+                    let id =
+                        view(number).and_then(|view| view.conversation).ok_or(Refused::NoCall)?;
+                    if let CallControl::Transfer(Destination::Number(to))
+                    | CallControl::Consult(Destination::Number(to)) = &control
+                    {
+                        agents::check_destination(&self.app, agent, "number", to)?;
+                    }
+                    context
+                        .conversations
+                        .command(
+                            account,
+                            &id,
+                            Message::Command(Arc::clone(number), Command::Control(control)),
+                            None,
+                        )
+                        .await?;
+                }
+                Operation::Supervise { mode, agent: target } => {
+                    let id = view(&target)
+                        .and_then(|view| view.conversation)
+                        .ok_or(Refused::TargetUnavailable)?;
+                    let own = view(number)
+                        .filter(|own| own.activity != Activity::SignedOff)
+                        .ok_or(Refused::SignedOff)?;
+                    own.phone.ok_or(Refused::NoPhone)?;
+                    if own.conversation.is_some_and(|own| own != id) {
+                        return Err(Refused::InCall.into());
+                    }
+                    context
+                        .conversations
+                        .command(
+                            account,
+                            &id,
+                            Message::Command(
+                                Arc::clone(number),
+                                Command::Supervise { mode, agent: target },
+                            ),
+                            None,
+                        )
+                        .await?;
+                }
+            }
+            Ok(None)
+        })
+    }
+
+    fn agent(&self, account: &AccountId, number: &str) -> Option<AgentView> {
+        self.with(account, |state, _| state.acd.agent(number))
+    }
+
+    fn agents(&self, account: &AccountId) -> Vec<AgentView> {
+        self.with(account, |state, _| state.acd.agents())
+    }
+
+    fn queues(&self, account: &AccountId) -> Vec<QueueView> {
+        self.with(account, |state, now| state.acd.queues(now))
+    }
+
+    fn add_queue_call(&self, account: &AccountId, call: QueueCall) {
+        self.add_outbound(account, call, None);
+    }
+
+    fn cancel_queue_call(&self, account: &AccountId, id: &ConversationId) -> bool {
+        self.with(account, |state, now| {
+            !state.withdraw_outbound(now, |call| call.id == *id).is_empty()
+        })
+    }
+}
+
+impl Hub {
+    fn set_disposition(&self, agent: &AgentRef, disposition: String) -> Result<(), AppError> {
+        let (id, queue, visit) =
+            self.with_stream(agent, |stream| stream.last_visit.clone()).ok_or(Refused::NoCall)?;
+        let directory = self.app.directory();
+        let queue = directory
+            .account(&agent.account)
+            .and_then(|account| account.routing.queues.get(&queue));
+        if !queue.is_some_and(|queue| queue.dispositions.contains(&disposition)) {
+            return Err(AppError::field(
+                error_code::BAD_PARAMETER,
+                "disposition",
+                "expected one of the queue's dispositions",
+            ));
+        }
+        self.journal.add(&agent.account, Entry::WrapUp(id, visit, 0, Some(disposition)));
+        Ok(())
+    }
+}
+
+/// Reads what an agent dialled, and applies the outbound policy to a number.
+pub(super) fn destination(
+    app: &App,
+    agent: &AgentRef,
+    dialled: &str,
+) -> Result<Destination, AppError> {
+    let bad = |problem: String| AppError::field(error_code::BAD_NUMBER, "userNumber", problem);
+    let to = match app
+        .directory()
+        .account(&agent.account)
+        .and_then(|account| account.routing.dialled(dialled.trim()))
+    {
+        Some(to) => to,
+        None => Destination::Number(
+            Number::parse_dialable(dialled).map_err(|error| bad(error.to_string()))?,
+        ),
+    };
+    match &to {
+        Destination::Number(number) => agents::check_destination(app, agent, "userNumber", number)?,
+        Destination::Agent(number) if *number == agent.number => {
+            return Err(bad("is the agent's own number".to_owned()));
+        }
+        _ => {}
+    }
+    Ok(to)
+}
+
+async fn call_out(
+    context: &Arc<CallContext>,
+    agent: &AgentRef,
+    dialled: &str,
+    user_data: Option<String>,
+) -> Result<ConversationId, AppError> {
+    let to = destination(&context.app, agent, dialled)?;
+    let call = CentreCall {
+        user_data,
+        ..CentreCall::new(&context.app, &agent.account, &agent.application)?
+    };
+    let id = super::start::mint(&context.app);
+    let assignment = context
+        .hub
+        .with(&agent.account, |state, now| state.acd.originate(&agent.number, &id, now))?;
+    let stored = Start::new(id.clone(), Origin::Agent { assignment, to, is_keypad: false }, call)
+        .spawn(context);
+    stored.await.unwrap_or_else(|_| Err(AppError::new(error_code::INTERNAL))).map(|()| id)
+}

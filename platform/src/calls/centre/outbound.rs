@@ -1,0 +1,156 @@
+//! Call-backs and API calls: they wait in the ACD, and are dialled once an agent is reserved.
+
+use std::sync::Arc;
+
+use yunling_domain::centre::acd::{Outbound, Ticket};
+use yunling_domain::centre::{Prompt, acd};
+use yunling_domain::conversation::centre::Origin;
+use yunling_domain::{AccountId, ConversationId, Micros};
+use yunling_store::centre::queue_calls::QueueCall;
+
+use super::AccountState;
+use crate::calls::Hub;
+use crate::calls::centre::journal::Entry;
+use crate::calls::centre::start::Start;
+use crate::calls::context::CallContext;
+use crate::calls::runtime::CentreCall;
+
+const CALL_BACK_TRIES: i32 = 3;
+const RETRY_MS: i64 = 120_000;
+/// Long enough for a queue that is closed over a week-long holiday.
+const EXPIRY_DAYS: i64 = 10;
+
+pub(super) struct Pending {
+    call: QueueCall,
+    is_dialling: bool,
+}
+
+impl AccountState {
+    /// Removes the matching calls that are not being dialled, and returns their IDs.
+    pub(super) fn withdraw_outbound(
+        &mut self,
+        now: Micros,
+        which: impl Fn(&QueueCall) -> bool,
+    ) -> Vec<ConversationId> {
+        let withdrawn =
+            self.outbound.extract_if(|_, pending| !pending.is_dialling && which(&pending.call));
+        withdrawn
+            .map(|(id, pending)| {
+                self.acd.request(&id, acd::Request::Leave { is_answered: false }, now);
+                pending.call.id
+            })
+            .collect()
+    }
+}
+
+impl Hub {
+    /// Queues a stored call. `after` is the call in which a call-back was requested.
+    pub(crate) fn add_outbound(
+        &self,
+        account: &AccountId,
+        call: QueueCall,
+        after: Option<ConversationId>,
+    ) {
+        self.with(account, |state, _| self.queue_outbound(account, state, call, after));
+    }
+
+    pub(super) fn queue_outbound(
+        &self,
+        account: &AccountId,
+        state: &mut AccountState,
+        call: QueueCall,
+        after: Option<ConversationId>,
+    ) {
+        if call.tries >= if call.is_call_back { CALL_BACK_TRIES } else { 1 } {
+            return self.journal.add(account, Entry::QueueCallDone(call.id));
+        }
+        let id = if call.tries == 0 { call.id.clone() } else { super::start::mint(&self.app) };
+        if !state.outbound.contains_key(&id) {
+            state.acd.add_outbound(
+                &id,
+                call.ticket.clone(),
+                Outbound { not_before: call.due_at, after },
+            );
+            state.outbound.insert(id, Pending { call, is_dialling: false });
+        }
+    }
+
+    pub(super) fn expire_outbound(
+        &self,
+        account: &AccountId,
+        state: &mut AccountState,
+        now: Micros,
+    ) {
+        for id in
+            state.withdraw_outbound(now, |call| call.ticket.entered_at.plus_days(EXPIRY_DAYS) < now)
+        {
+            tracing::warn!(%account, %id, "a queue call expired before an agent was free");
+            self.journal.add(account, Entry::QueueCallDone(id));
+        }
+    }
+
+    /// A customer who enters the queue has been reached. A call that ends before that is retried.
+    pub(super) fn follow_outbound(
+        &self,
+        account: &AccountId,
+        state: &mut AccountState,
+        id: &ConversationId,
+        request: &acd::Request,
+    ) {
+        if !matches!(request, acd::Request::Enqueue(_) | acd::Request::Ended) {
+            return;
+        }
+        match state.outbound.remove(id) {
+            Some(Pending { call, .. }) if *request == acd::Request::Ended => self.queue_outbound(
+                account,
+                state,
+                QueueCall { tries: call.tries + 1, ..call },
+                None,
+            ),
+            Some(Pending { call, .. }) => self.journal.add(account, Entry::QueueCallDone(call.id)),
+            None => {}
+        }
+    }
+
+    /// A conversation was not stored. Its queue call keeps its try, unless another node has it.
+    pub(super) fn not_started(&self, account: &AccountId, id: &ConversationId, is_taken: bool) {
+        self.with(account, |state, now| {
+            state.acd.request(id, acd::Request::Ended, now);
+            if let Some(pending) = state.outbound.remove(id).filter(|_| !is_taken) {
+                self.queue_outbound(account, state, pending.call, None);
+            }
+        });
+    }
+}
+
+pub(super) fn dial(
+    context: &Arc<CallContext>,
+    account: &AccountId,
+    state: &mut AccountState,
+    id: ConversationId,
+) {
+    let (app, now) = (&context.app, context.app.clock().now());
+    let Some(pending) = state.outbound.get_mut(&id) else { return };
+    (pending.is_dialling, pending.call.due_at) = (true, now.plus_ms(RETRY_MS));
+    let stored = pending.call.clone();
+    let Some(call) = CentreCall::new(app, account, &stored.ticket.application)
+        .ok()
+        .filter(|_| !app.is_draining())
+    else {
+        state.acd.request(&id, acd::Request::Ended, now);
+        state.outbound.remove(&id);
+        return context.hub.queue_outbound(account, state, stored, None);
+    };
+    let QueueCall { to, from, caller_id_pool, mut ticket, user_data, is_masked, .. } =
+        stored.clone();
+    if ticket.priority == Ticket::BACKGROUND {
+        (ticket.priority, ticket.entered_at) = (Ticket::DEFAULT_PRIORITY, now);
+    }
+    let call = CentreCall { caller_id: from, caller_id_pool, user_data, is_masked, ..call };
+    let start = Start::new(
+        id,
+        Origin::Outbound { customer: to, greeting: Prompt::default(), ticket },
+        call,
+    );
+    drop(Start { queue_call: Some(stored), ..start }.spawn(context));
+}

@@ -1,0 +1,173 @@
+//! Which of an agent's phones can be rung: SIP registrations and WebPhone pages.
+
+use std::sync::Arc;
+
+use serde_json::json;
+use yunling_app::AppError;
+use yunling_app::ports::AgentRef;
+use yunling_domain::centre::acd::AgentView;
+use yunling_domain::centre::operation::Refused;
+use yunling_domain::{AccountId, Micros, error_code};
+use yunling_store::StoreError;
+use yunling_switch_contract::{Binding, LegId, PhoneId};
+
+use crate::calls::Hub;
+use crate::calls::centre::journal::Entry;
+use crate::calls::centre::stream::Stream;
+use crate::calls::context::CallContext;
+
+use super::stream::Subscription;
+use yunling_switch_contract as engine;
+
+/// The WebPhone leg that an agent has now.
+#[derive(Debug)]
+pub(crate) struct WebLeg {
+    pub(crate) leg: LegId,
+    page: String,
+    /// Whether a page that takes the leg over answers by itself.
+    pub(crate) auto_answer: bool,
+}
+
+impl Stream {
+    fn attached(&self) -> impl DoubleEndedIterator<Item = &str> {
+        self.connections
+            .iter()
+            .filter(|connection| connection.is_attached)
+            .map(|connection| connection.page.as_str())
+    }
+
+    /// Chooses the page that a new leg rings.
+    pub(crate) fn ring(&mut self, leg: &LegId, auto_answer: bool) -> String {
+        let page = self.attached().next_back().unwrap_or_default().to_owned();
+        self.web_leg = Some(WebLeg { leg: leg.clone(), page: page.clone(), auto_answer });
+        page
+    }
+
+    /// Makes a page the one that rings next.
+    pub(super) fn prefer(&mut self, page: &str) {
+        self.connections.sort_by_key(|connection| connection.page == page);
+    }
+}
+
+impl Hub {
+    /// Connects a page, and returns the agent's state at the start of its events.
+    pub(crate) fn connect(
+        &self,
+        agent: &AgentRef,
+        page: &str,
+        resume: Option<(String, u64)>,
+    ) -> Result<(Subscription, AgentView), AppError> {
+        self.with(&agent.account, |state, now| {
+            let view = state
+                .acd
+                .agent(&agent.number)
+                .ok_or_else(|| AppError::new(error_code::SIGN_IN_REFUSED))?;
+            let stream = self.stream(state, agent);
+            // A conversation that panicked has sent no last event.
+            if view.conversation.is_none() {
+                stream.forget_call();
+            }
+            Ok((stream.subscribe(page, resume, now)?, view))
+        })
+    }
+
+    pub(crate) fn disconnect(&self, agent: &AgentRef, id: u64) {
+        self.change_pages(agent, |stream| stream.unsubscribe(id));
+    }
+
+    /// A page's WebPhone has registered.
+    pub(crate) fn attach(&self, agent: &AgentRef, page: &str, has_audio: bool) {
+        self.change_pages(agent, |stream| {
+            stream.prefer(page);
+            if let Some(connection) = stream.connections.last_mut().filter(|last| last.page == page)
+            {
+                connection.is_attached = true;
+            }
+            if !has_audio && let Some(leg) = stream.web_leg.as_mut().filter(|leg| leg.page == page)
+            {
+                self.move_leg(leg, page);
+            }
+        });
+    }
+
+    /// Moves a call whose page has gone, and tells the ACD whether any page is left.
+    fn change_pages(&self, agent: &AgentRef, change: impl FnOnce(&mut Stream)) {
+        self.with(&agent.account, |state, now| {
+            let stream = self.stream(state, agent);
+            change(stream);
+            let newest = stream.attached().next_back().map(str::to_owned);
+            if stream.web_leg.as_ref().is_some_and(|leg| !stream.has_page(&leg.page))
+                && let (Some(leg), Some(page)) = (&mut stream.web_leg, &newest)
+            {
+                self.move_leg(leg, page);
+            }
+            state.acd.set_page_attached(&agent.number, newest.is_some(), now);
+        });
+    }
+
+    /// Answers the ringing WebPhone on `page`, or else where it rings.
+    pub(super) fn answer(&self, agent: &AgentRef, page: Option<&str>) -> Result<(), Refused> {
+        self.with_stream(agent, |stream| {
+            let page =
+                stream.attached().find(|attached| Some(*attached) == page).map(str::to_owned);
+            let leg =
+                stream.web_leg.as_mut().filter(|leg| !leg.auto_answer).ok_or(Refused::CallState)?;
+            leg.auto_answer = true;
+            let page = page.unwrap_or_else(|| leg.page.clone());
+            self.move_leg(leg, &page);
+            Ok(())
+        })
+    }
+
+    fn move_leg(&self, leg: &mut WebLeg, page: &str) {
+        page.clone_into(&mut leg.page);
+        let command = engine::Command::Reconnect {
+            leg: leg.leg.clone(),
+            page: page.to_owned(),
+            auto_answer: leg.auto_answer,
+        };
+        if let Some(Err(error)) = self.context().map(|context| context.engine.send(command)) {
+            tracing::warn!(%error, leg = %leg.leg, "failed to move a WebPhone call");
+        }
+    }
+
+    /// Takes the registrar's report. A WebPhone counts by its page instead.
+    pub(crate) fn bindings(&self, phone: &PhoneId, mut bindings: Vec<Binding>) {
+        bindings.retain(|binding| binding.page.is_none());
+        let account = AccountId::new(Arc::clone(&phone.account));
+        self.with(&account, |state, now| {
+            if bindings.is_empty()
+                && !state.acd.agent(&phone.user).is_some_and(|view| view.is_sip_registered)
+            {
+                return;
+            }
+            state.acd.set_sip_registered(&phone.user, !bindings.is_empty());
+            self.journal
+                .add(&account, Entry::Bindings(Arc::clone(&phone.user), json!(bindings), now));
+        });
+    }
+}
+
+/// UDP phones stay reachable over a restart. Others register again when their connection breaks.
+pub(super) async fn restore(context: &CallContext, account: &AccountId) -> Result<(), StoreError> {
+    let app = &context.app;
+    for (agent, bindings, at) in
+        yunling_store::centre::agents::bindings(app.store().reader(), account, context.node).await?
+    {
+        let age_s = u32::try_from(app.clock().now().ms_since(Micros(at)).max(0) / 1_000)
+            .unwrap_or(u32::MAX);
+        let mut bindings: Vec<Binding> = serde_json::from_value(bindings).unwrap_or_default();
+        bindings.retain_mut(|binding| {
+            binding.expires_s = binding.expires_s.saturating_sub(age_s);
+            binding.expires_s > 0 && binding.transport == "udp"
+        });
+        if !bindings.is_empty() {
+            context.hub.with(account, |state, _| state.acd.set_sip_registered(&agent, true));
+            context.engine.restore_bindings(
+                PhoneId { account: account.as_str().into(), user: agent.into() },
+                bindings,
+            );
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,231 @@
+//! Stores a contact-centre call and starts its task. These calls bypass the dispatcher, because
+//! a caller or a reserved agent is waiting on this node.
+
+use std::sync::Arc;
+
+use serde_json::json;
+use tokio::sync::oneshot;
+use yunling_app::{App, AppError, agents};
+use yunling_domain::centre::acd::Assignment;
+use yunling_domain::centre::{Destination, PhoneType, acd};
+use yunling_domain::conversation::centre::{LegInfo, LegRole, Origin};
+use yunling_domain::{CallId, ConversationId, IdKind, Number, RequestId};
+use yunling_store::attempts::{Attempt, AttemptLane, NewAttempt};
+use yunling_store::centre::queue_calls;
+use yunling_store::centre::queue_calls::QueueCall;
+use yunling_store::{Lane, RequestKind, StoreError, attempts, clicks, requests};
+
+use crate::calls::LEASE_MS;
+use crate::calls::context::CallContext;
+use crate::calls::runtime::CentreCall;
+
+use yunling_app::conversations::status_callbacks::Listener;
+
+use crate::calls::runtime::event_log::EventLog;
+use crate::calls::runtime::{self, Launch, Undialled};
+
+pub(super) struct Start {
+    pub(super) id: ConversationId,
+    pub(super) origin: Origin,
+    pub(super) call: CentreCall,
+    pub(super) queue_call: Option<QueueCall>,
+}
+
+pub(super) fn mint(app: &App) -> ConversationId {
+    ConversationId::new(app.ids().mint(IdKind::Conversation))
+}
+
+impl Start {
+    pub(super) fn new(id: ConversationId, origin: Origin, mut call: CentreCall) -> Self {
+        match &origin {
+            Origin::Inbound(_) => {}
+            Origin::Outbound { customer: to, .. }
+            | Origin::Agent { to: Destination::Number(to), .. } => call.customer = to.to_string(),
+            Origin::Agent {
+                to: Destination::Agent(name) | Destination::Queue(name) | Destination::Flow(name),
+                ..
+            } => call.customer = name.to_string(),
+        }
+        Self { id, origin, call, queue_call: None }
+    }
+
+    /// Runs the call. The receiver reports whether it was stored.
+    pub(super) fn spawn(
+        self,
+        context: &Arc<CallContext>,
+    ) -> oneshot::Receiver<Result<(), AppError>> {
+        let (stored, result) = oneshot::channel();
+        let (shared, account, id) =
+            (Arc::clone(context), self.call.account.id.clone(), self.id.clone());
+        let incoming = self.call.invite.as_ref().map(|invite| invite.incoming.id);
+        context.running.spawn(async move {
+            let started = Box::pin(self.start(&shared)).await;
+            if let Err(error) = &started {
+                tracing::warn!(%error, conversation = %id, "failed to start a contact-centre call");
+                incoming.inspect(|incoming| shared.engine.refuse(*incoming, 503));
+                shared.hub.not_started(&account, &id, matches!(error, StoreError::Conflict(_)));
+            }
+            let _ = stored.send(started.map_err(AppError::from));
+        });
+        result
+    }
+
+    async fn start(self, context: &Arc<CallContext>) -> Result<(), StoreError> {
+        let app = &context.app;
+        let refusal = match self.queue_call.as_ref().filter(|call| !call.is_call_back) {
+            Some(call) => agents::queue_calls::refusal(app, &self.call.account, &call.to).await?,
+            None => None,
+        };
+        let (request, first) = self.rows(app);
+        let row = self.store(context, request.clone(), first).await?;
+        let log = EventLog::of(&row.queued, app.clone());
+        if let Some((code, rule)) = refusal {
+            context.hub.request(&request.account, &self.id, acd::Request::Ended);
+            runtime::never_dialled(
+                Arc::clone(context),
+                row,
+                log,
+                Undialled::Refused(rule.name().to_owned(), code.fault),
+            )
+            .await;
+            return Ok(());
+        }
+        let request =
+            requests::Request { accepted: request, state: requests::RequestState::Accepted };
+        let listener = Listener::of(app, &request, &self.id, self.call.is_masked);
+        let program = self.call.program(
+            app,
+            self.origin,
+            self.queue_call.map(|call| call.variables).unwrap_or_default(),
+            listener,
+        );
+        let registration = context.conversations.begin(&row.queued, &log);
+        context.running.spawn(runtime::supervise(
+            Arc::clone(context),
+            row,
+            Launch::Prepared(Box::new(program)),
+            registration,
+        ));
+        Ok(())
+    }
+
+    /// The request and the first leg.
+    fn rows(&self, app: &App) -> (requests::NewRequest, NewAttempt) {
+        let (call, now) = (&self.call, app.clock().now());
+        let (customer, ours) = (
+            call.customer.clone(),
+            call.caller_id.as_ref().map(Number::to_string).unwrap_or_default(),
+        );
+        let (kind, info, from, to) = match &self.origin {
+            Origin::Inbound(_) => (RequestKind::Inbound, LegInfo::customer(true), customer, ours),
+            Origin::Outbound { ticket, .. } => (
+                RequestKind::Queue,
+                LegInfo { queue: Some(Arc::clone(&ticket.queue)), ..LegInfo::customer(false) },
+                ours,
+                customer,
+            ),
+            Origin::Agent { assignment: Assignment { agent, phone }, is_keypad, .. } => {
+                let info = LegInfo {
+                    role: LegRole::Handler,
+                    endpoint: *phone,
+                    is_inbound: *is_keypad,
+                    agent: Some(Arc::clone(&agent.number)),
+                    queue: None,
+                };
+                (RequestKind::Agent, info, agent.number.to_string(), customer)
+            }
+        };
+        let (leg_from, leg_to) = match &self.origin {
+            Origin::Agent { is_keypad: true, .. } => (from.as_str(), from.as_str()),
+            Origin::Agent { assignment: Assignment { agent, phone: PhoneType::Pstn }, .. } => {
+                ("", agent.pstn_number.as_ref().map_or("", Number::national))
+            }
+            Origin::Agent { .. } => ("", from.as_str()),
+            _ => (from.as_str(), to.as_str()),
+        };
+        let stored = |text: &str| {
+            Number::parse_dialable(text).map_or_else(|_| text.to_owned(), |number| number.stored())
+        };
+        let (id, account, application) = (
+            RequestId::new(app.ids().mint(IdKind::Request)),
+            call.account.id.clone(),
+            call.application.id.clone(),
+        );
+        let first = NewAttempt {
+            call_id: CallId::new(app.ids().mint(IdKind::Call)),
+            conversation_id: self.id.clone(),
+            request_id: id.clone(),
+            account: account.clone(),
+            application: application.clone(),
+            lane: AttemptLane::Talk,
+            to_number: stored(leg_to),
+            to_shown: leg_to.to_owned(),
+            from_number: Some(stored(leg_from)),
+            due_at: now,
+            deadline_at: now,
+            rule: None,
+            created_at: now,
+            info: Some(info),
+        };
+        let request = requests::NewRequest {
+            id,
+            account,
+            application,
+            kind,
+            spec: json!({ "masked": call.is_masked }),
+            to_raw: to,
+            userdata: call.user_data.clone(),
+            urls: json!({}),
+            from_number: Some(from),
+            api_version: "v1".to_owned(),
+            created_at: now,
+        };
+        (request, first)
+    }
+
+    async fn store(
+        &self,
+        context: &CallContext,
+        request: requests::NewRequest,
+        first: NewAttempt,
+    ) -> Result<Attempt, StoreError> {
+        let click = clicks::Click {
+            conversation: self.id.clone(),
+            account: request.account.clone(),
+            application: request.application.clone(),
+            request: request.id.clone(),
+            // The leg whose `to` is never masked.
+            caller_call: if request.kind == RequestKind::Queue {
+                CallId::new("")
+            } else {
+                first.call_id.clone()
+            },
+            subject: None,
+            masked: self.call.is_masked,
+            created_at: request.created_at,
+        };
+        let (invite, queue_call) = (self.call.invite.as_deref(), self.queue_call.clone());
+        let trunk = invite.and_then(|invite| Some(invite.trunk.as_ref()?.0.name.to_string()));
+        let dialog = invite.map(|invite| json!(invite.incoming.dialog));
+        let lease = (context.node, request.created_at.plus_ms(LEASE_MS));
+        context
+            .app
+            .store()
+            .writer()
+            .write(Lane::Live, move |tx| {
+                Box::pin(async move {
+                    if let Some(call) = &queue_call
+                        && !queue_calls::claim(tx, &request.account, call, call.due_at).await?
+                    {
+                        return Err(StoreError::Conflict(
+                            "the queue call was taken or cancelled".to_owned(),
+                        ));
+                    }
+                    requests::insert(tx, &request).await?;
+                    clicks::insert(tx, &click).await?;
+                    attempts::insert_started(tx, &first, lease, trunk, dialog).await
+                })
+            })
+            .await
+    }
+}

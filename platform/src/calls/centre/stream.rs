@@ -1,0 +1,313 @@
+//! An agent's numbered events: sent to their pages, kept for resuming, and queued as callbacks.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+use serde_json::{Value, json};
+use tokio::sync::mpsc;
+use yunling_app::ports::AgentRef;
+use yunling_app::{App, AppError};
+use yunling_domain::centre::Name;
+use yunling_domain::centre::acd::StatusEvent;
+use yunling_domain::conversation::Party;
+use yunling_domain::conversation::centre::AgentEvent;
+use yunling_domain::{ConversationId, Micros, error_code};
+use yunling_store::deliveries::{NewDelivery, UrlSource};
+
+use crate::calls::Hub;
+use crate::calls::centre::journal::Entry;
+
+const KEPT: usize = 128;
+const KEPT_MS: i64 = 300_000;
+const MAX_CONNECTIONS: usize = 8;
+
+/// The customer's number, and its token for pages that must not see it.
+#[derive(Debug)]
+pub(crate) struct Customer {
+    pub(crate) number: String,
+    pub(crate) token: String,
+    pub(crate) is_masked: bool,
+}
+
+#[derive(Debug)]
+pub(crate) struct Event {
+    pub(crate) seq: u64,
+    pub(crate) name: &'static str,
+    at: Micros,
+    /// JSON text, which takes far less memory than a tree.
+    data: Box<str>,
+    customer: Option<Arc<Customer>>,
+}
+
+impl Event {
+    pub(crate) fn data(&self, encrypts: bool) -> Value {
+        let mut data: Value = serde_json::from_str(&self.data).unwrap_or_default();
+        if let Some(Customer { number, token, is_masked }) = self.customer.as_deref() {
+            let (sent, shown) = match (encrypts || *is_masked) && !number.is_empty() {
+                true => (token, yunling_domain::numbers::masked(number)),
+                false => (number, number.clone()),
+            };
+            (data["userNumber"], data["userNumberShown"]) = (json!(sent), json!(shown));
+        }
+        data
+    }
+}
+
+/// The parts of a call's state, in the order in which a new page receives them.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Slot {
+    Call,
+    SideCall,
+    Hold,
+    Mute,
+    Supervise,
+}
+
+pub(super) struct Connection {
+    id: u64,
+    pub(super) page: String,
+    pub(super) is_attached: bool,
+    events: Option<mpsc::Sender<Arc<Event>>>,
+}
+
+/// A new connection's start: the events to send first, and the channel for the rest.
+pub(crate) struct Subscription {
+    pub(crate) id: u64,
+    pub(crate) stream: String,
+    pub(crate) seq: u64,
+    pub(crate) is_replayed: bool,
+    pub(crate) events: mpsc::Receiver<Arc<Event>>,
+}
+
+#[derive(Default)]
+pub(crate) struct Stream {
+    /// Changes with the process, because `seq` restarts.
+    id: String,
+    seq: u64,
+    kept: VecDeque<Arc<Event>>,
+    current: BTreeMap<Slot, Arc<Event>>,
+    /// The leg that the agent's call events describe, and when it was bridged.
+    bridged: Option<(Party, Micros)>,
+    is_held: bool,
+    next_connection: u64,
+    /// The page that attached last is at the end.
+    pub(super) connections: Vec<Connection>,
+    pub(crate) web_leg: Option<super::phones::WebLeg>,
+    /// The conversation, queue and visit that a disposition applies to.
+    pub(super) last_visit: Option<(ConversationId, Name, u16)>,
+}
+
+impl Stream {
+    pub(super) fn new(app: &App) -> Self {
+        let mut id = [0; 12];
+        app.random().fill(&mut id);
+        Self { id: hex::encode(id), ..Self::default() }
+    }
+
+    pub(super) fn subscribe(
+        &mut self,
+        page: &str,
+        resume: Option<(String, u64)>,
+        now: Micros,
+    ) -> Result<Subscription, AppError> {
+        let replaced = self.connections.iter().position(|connection| connection.page == page);
+        if replaced.is_none() && self.connections.len() >= MAX_CONNECTIONS {
+            return Err(AppError::new(error_code::TOO_MANY_STREAMS)
+                .with_detail(format!("an agent may have {MAX_CONNECTIONS} pages open")));
+        }
+        let (sender, events) = mpsc::channel(2 * KEPT);
+        let kept = self.seq - self.kept.len() as u64..=self.seq;
+        let after = resume
+            .filter(|(stream, after)| *stream == self.id && kept.contains(after))
+            .map(|(_, after)| after);
+        let first: Vec<_> = match after {
+            Some(after) => self.kept.iter().filter(|event| event.seq > after).cloned().collect(),
+            None => self.current.values().map(|event| self.resumed(event, now)).collect(),
+        };
+        first.into_iter().for_each(|event| drop(sender.try_send(event)));
+        self.next_connection += 1;
+        let id = self.next_connection;
+        match replaced {
+            Some(index) => {
+                (self.connections[index].id, self.connections[index].events) = (id, Some(sender))
+            }
+            None => self.connections.push(Connection {
+                id,
+                page: page.to_owned(),
+                is_attached: false,
+                events: Some(sender),
+            }),
+        }
+        Ok(Subscription {
+            id,
+            stream: self.id.clone(),
+            seq: self.seq,
+            is_replayed: after.is_some(),
+            events,
+        })
+    }
+
+    pub(super) fn unsubscribe(&mut self, id: u64) {
+        self.connections.retain(|connection| connection.id != id);
+    }
+
+    pub(crate) fn has_page(&self, page: &str) -> bool {
+        self.connections.iter().any(|connection| connection.page == page)
+    }
+
+    /// Frees the events that are too old to resume from.
+    pub(crate) fn trim(&mut self, now: Micros) {
+        self.kept.retain(|event| now.ms_since(event.at) < KEPT_MS);
+    }
+
+    fn resumed(&self, event: &Event, now: Micros) -> Arc<Event> {
+        let mut data = event.data(true);
+        data["isResumed"] = json!("1");
+        if event.customer.is_some() {
+            self.add_call_state(&mut data, now);
+        }
+        Arc::new(Event {
+            seq: self.seq,
+            data: data.to_string().into(),
+            customer: event.customer.clone(),
+            ..*event
+        })
+    }
+
+    fn add_call_state(&self, data: &mut Value, now: Micros) {
+        data["isHeld"] = flag(self.is_held);
+        data["connectedSeconds"] = json!(
+            self.bridged.map(|(_, at)| (now.ms_since(at) / 1_000).to_string()).unwrap_or_default()
+        );
+    }
+
+    pub(super) fn publish_status(&mut self, hub: &Hub, agent: &AgentRef, event: &StatusEvent) {
+        let (work_status, pause_cause) = match (event.name, &event.sign_in.pause) {
+            ("logout", _) => ("", ""),
+            ("completed", _) => ("pause", "wrapup"),
+            (_, Some(cause)) => ("pause", cause.as_str()),
+            (_, None) => ("ready", ""),
+        };
+        let data = json!({
+            "eventName": event.name,
+            "workStatus": work_status,
+            "pauseCause": pause_cause,
+            "wrapupTime": event.wrap_up_s.map(|seconds| seconds.to_string()).unwrap_or_default(),
+            "readyCause": if event.name == "autoReady" { "wrapup" } else { "" },
+            "phoneType": event.sign_in.phone.code(),
+        });
+        self.publish(hub, agent, "status", data, None);
+    }
+
+    /// Publishes an event of a call. `data` has the fields that only the conversation knows.
+    pub(crate) fn publish_call(
+        &mut self,
+        hub: &Hub,
+        agent: &AgentRef,
+        (id, customer): (&ConversationId, Arc<Customer>),
+        event: AgentEvent,
+        mut data: Value,
+    ) {
+        data["conversationSid"] = json!(id);
+        let (mut is_last, mut is_over) = (false, false);
+        let (name, slot) = match event {
+            AgentEvent::Call(call) => {
+                let now = hub.app.clock().now();
+                if call.is_bridged {
+                    self.bridged.get_or_insert((call.party, now));
+                    self.last_visit = call.visit.map(|(queue, visit)| (id.clone(), queue, visit));
+                }
+                self.add_call_state(&mut data, now);
+                (is_last, is_over) =
+                    (call.state == "idle", matches!(call.name, "completed" | "failed"));
+                (
+                    "call",
+                    if self.bridged.is_some_and(|(party, _)| party != call.party) {
+                        Slot::SideCall
+                    } else {
+                        Slot::Call
+                    },
+                )
+            }
+            AgentEvent::Hold(on) => {
+                (self.is_held, data["isHeld"]) = (on, flag(on));
+                ("hold", Slot::Hold)
+            }
+            AgentEvent::Mute(on) => {
+                data["isMuted"] = flag(on);
+                ("mute", Slot::Mute)
+            }
+            AgentEvent::Supervise { mode, state, agent } => {
+                (data["mode"], data["state"], data["coAgentNo"]) =
+                    (json!(mode), json!(state), json!(agent));
+                is_last = state == "ended";
+                ("supervise", Slot::Supervise)
+            }
+        };
+        let event = self.publish(hub, agent, name, data, (name == "call").then_some(customer));
+        if is_last {
+            self.forget_call();
+        } else if is_over {
+            self.current.remove(&slot);
+        } else {
+            self.current.insert(slot, event);
+        }
+    }
+
+    pub(super) fn forget_call(&mut self) {
+        (self.current, self.bridged, self.is_held) = (BTreeMap::new(), None, false);
+    }
+
+    fn publish(
+        &mut self,
+        hub: &Hub,
+        agent: &AgentRef,
+        name: &'static str,
+        mut data: Value,
+        customer: Option<Arc<Customer>>,
+    ) -> Arc<Event> {
+        let (directory, at) = (hub.app.directory(), hub.app.clock().now());
+        let zone = directory
+            .account(&agent.account)
+            .map_or(hub.app.settings().zone.0, |account| account.zone);
+        (data["appSid"], data["agentNo"], data["timestamp"]) =
+            (json!(agent.application), json!(agent.number), json!(at.stamp14(zone)));
+        self.seq += 1;
+        let event =
+            Arc::new(Event { seq: self.seq, name, at, data: data.to_string().into(), customer });
+        if self.kept.len() == KEPT {
+            self.kept.pop_front();
+        }
+        self.kept.push_back(Arc::clone(&event));
+        for connection in &mut self.connections {
+            // A page that cannot keep up is disconnected, and resumes.
+            connection.events.take_if(|events| events.try_send(Arc::clone(&event)).is_err());
+        }
+        if let Some(url) = directory
+            .application(&agent.account, &agent.application)
+            .and_then(|application| application.agent_url.as_deref())
+        {
+            let (mut body, kind) = (event.data(false), format!("cti.{name}"));
+            (body["type"], body["accountSid"]) = (json!(kind), json!(agent.account));
+            (body["stream"], body["seq"]) = (json!(self.id), json!(self.seq.to_string()));
+            let delivery = NewDelivery {
+                id: format!("msg_{}_{}", self.id, self.seq),
+                application: agent.application.clone(),
+                conversation_id: None,
+                seq: 0,
+                kind,
+                url: url.to_owned(),
+                url_source: Some(UrlSource::Agent),
+                body: body.to_string(),
+                created_at: at,
+            };
+            hub.journal.add(&agent.account, Entry::Callback(delivery));
+        }
+        event
+    }
+}
+
+/// A boolean as the published interface writes it.
+pub(crate) fn flag(on: bool) -> Value {
+    json!(if on { "1" } else { "0" })
+}

@@ -1,0 +1,214 @@
+//! Sends call events to agents, and follows other calls to their PSTN phones.
+
+use std::sync::Arc;
+
+use serde_json::{Value, json};
+use yunling_app::agents;
+use yunling_app::ports::AgentRef;
+use yunling_domain::centre::acd::Release;
+use yunling_domain::centre::{Name, PhoneType, acd};
+use yunling_domain::conversation::centre::{AgentEvent, CallEvent, LegRole, Subtype};
+use yunling_domain::conversation::{CallStatus, Party};
+use yunling_domain::{Number, NumberClass};
+use yunling_store::attempts::AttemptLane;
+
+use crate::calls::centre::stream::Customer;
+use crate::calls::runtime::task::Task;
+
+use std::sync::atomic::Ordering;
+
+use yunling_domain::conversation::HangUpWhy;
+
+use crate::calls::centre::stream::flag;
+
+impl Task<'_> {
+    pub(super) fn agent_ref(&self, number: Name) -> AgentRef {
+        AgentRef {
+            account: self.row.queued.account.clone(),
+            application: self.row.queued.application.clone(),
+            number,
+        }
+    }
+
+    /// The other party, as an agent sees them.
+    pub(super) fn customer_for(&mut self, agent: &Name) -> Arc<Customer> {
+        let caller =
+            self.leg(self.customer_party()).row.info.as_ref().and_then(|info| info.agent.as_ref());
+        if let Some(colleague) = caller.filter(|caller| *caller != agent) {
+            return Arc::new(Customer {
+                number: colleague.to_string(),
+                token: colleague.to_string(),
+                is_masked: false,
+            });
+        }
+        let number = match &self.centre {
+            Some(centre) => centre.customer.clone(),
+            None => self.leg(Party::CALLEE).row.to_shown.clone(),
+        };
+        Arc::clone(self.customer.get_or_insert_with(|| {
+            Arc::new(Customer {
+                token: agents::number_token(&self.context.app, &self.row.queued.account, &number),
+                number,
+                is_masked: self.live.view.lock().masked,
+            })
+        }))
+    }
+
+    pub(super) fn tell_agent(&mut self, number: Name, event: AgentEvent) {
+        let (customer, agent, hub) =
+            (self.customer_for(&number), self.agent_ref(number), &self.context.hub);
+        let data = match &event {
+            AgentEvent::Call(call) => self.call_data(&agent, call, &customer),
+            _ => json!({}),
+        };
+        hub.with_stream(&agent, |stream| {
+            stream.publish_call(
+                hub,
+                &agent,
+                (&self.row.queued.conversation_id, customer),
+                event,
+                data,
+            )
+        });
+    }
+
+    fn call_data(&self, agent: &AgentRef, call: &CallEvent, customer: &Customer) -> Value {
+        let routing = self
+            .context
+            .app
+            .directory()
+            .account(&agent.account)
+            .map(|account| Arc::clone(&account.routing))
+            .unwrap_or_default();
+        let pstn = routing
+            .agents
+            .get(&agent.number)
+            .and_then(|agent| agent.pstn_number.as_ref())
+            .filter(|_| call.phone == PhoneType::Pstn);
+        let queue = call.visit.as_ref().map_or("", |(queue, _)| queue);
+        let number = Number::parse_dialable(&customer.number).ok();
+        let call_type = match self.row.queued.info.as_ref().map(|info| (info.role, info.is_inbound))
+        {
+            Some((LegRole::Customer, true)) => "1",
+            Some((LegRole::Customer, false)) => "2",
+            Some((_, true)) => "3",
+            _ => "4",
+        };
+        let number_type = number
+            .as_ref()
+            .map_or("", |number| if number.class() == NumberClass::Mobile { "2" } else { "1" });
+        let cause = |name| if call.name == name { call.cause } else { "" };
+        json!({
+            "eventName": call.name,
+            "agentNumber": pstn.map_or(&*agent.number, Number::national),
+            "callSid": self.leg(call.party).row.call_id,
+            "failedCause": cause("failed"),
+            "completedCause": cause("completed"),
+            "callType": call_type,
+            "callSubtype": (call.subtype as u8).to_string(),
+            "callState": call.state,
+            "userNumberType": number_type,
+            "userArea": number.as_ref().and_then(yunling_assets::area::of).unwrap_or_default(),
+            "isBridged": if call.name == "answered" { flag(call.is_bridged) } else { json!("") },
+            "coAgentNo": call.co_agent.as_deref().unwrap_or_default(),
+            "userData": self.user_data.as_deref().unwrap_or_default(),
+            "queue": queue,
+            "dispositions": routing.queues.get(queue).map_or(&[][..], |queue| &queue.dispositions),
+            "variables": json!(self.collected()).to_string(),
+            "isResumed": "0",
+        })
+    }
+
+    /// Keeps agents' state in step with a leg's status.
+    pub(crate) fn follow_agents(&mut self, party: Party, status: CallStatus) {
+        let (hub, row, leg) = (&self.context.hub, &self.row.queued, self.leg(party));
+        if let Some(info) =
+            leg.row.info.as_ref().filter(|info| info.is_inbound || info.agent.is_some())
+        {
+            if let (PhoneType::Browser, Some(agent)) = (info.endpoint, info.agent.clone()) {
+                hub.with_stream(&self.agent_ref(agent), |stream| {
+                    match (stream.web_leg.as_mut().filter(|web| web.leg == leg.id), status) {
+                        (Some(web), CallStatus::Answered) => web.auto_answer = true,
+                        (Some(_), CallStatus::Completed) => stream.web_leg = None,
+                        _ => {}
+                    }
+                });
+            }
+            return;
+        }
+        // An agent is busy during any call to their PSTN phone.
+        if status == CallStatus::Initiated {
+            let agent = self.context.app.directory().account(&row.account).and_then(|account| {
+                Some(Name::from(account.agent_phones.agent_at(&leg.row.to_number)?.as_str()))
+            });
+            if let Some(agent) = agent.clone() {
+                self.live.uses_acd.store(true, Ordering::Relaxed);
+                hub.request(&row.account, &row.conversation_id, acd::Request::Occupy(agent));
+            }
+            self.leg_mut(party).occupies = agent;
+        }
+        let is_click = self.centre.is_none() && row.lane == AttemptLane::Talk;
+        if is_click && let Some(agent) = self.leg(Party::CALLER).occupies.clone() {
+            self.report_click(agent, party, status);
+        }
+        let Some(agent) = self.leg(party).occupies.clone() else { return };
+        let request = match status {
+            CallStatus::Answered => acd::Request::Bridged(agent),
+            CallStatus::Completed => {
+                self.leg_mut(party).occupies = None;
+                let has_talked =
+                    is_click && party == Party::CALLER && self.leg(Party::CALLEE).is_answered;
+                acd::Request::Release(
+                    agent,
+                    if has_talked { Release::Talked { visit: None } } else { Release::Withdrawn },
+                )
+            }
+            CallStatus::Initiated | CallStatus::Ringing => return,
+        };
+        hub.request(&row.account, &row.conversation_id, request);
+    }
+
+    /// The call events of a click-to-call from an agent's phone. The last comes when it hangs up.
+    fn report_click(&mut self, agent: Name, party: Party, status: CallStatus) {
+        let is_bridged = self.leg(Party::CALLEE).is_answered;
+        let (party, name, state, cause) = match (party, status) {
+            (Party::CALLER, CallStatus::Completed) => {
+                let subject = if self.leg(party).is_answered { Party::CALLEE } else { party };
+                let hung_up = self.machine.leg_outcome(party).and_then(|outcome| outcome.hung_up);
+                let outcome = self.machine.leg_outcome(subject).filter(|outcome| {
+                    !matches!(
+                        outcome.hung_up,
+                        Some(HangUpWhy::Requested | HangUpWhy::OtherPartyLeft)
+                    )
+                });
+                match is_bridged {
+                    true if hung_up == Some(HangUpWhy::MaxDuration) => {
+                        (subject, "completed", "idle", "time-limit")
+                    }
+                    true => (subject, "completed", "idle", ""),
+                    false => (
+                        subject,
+                        "failed",
+                        "idle",
+                        outcome.map_or("canceled", |outcome| outcome.cause.as_str()),
+                    ),
+                }
+            }
+            (Party(2..), _) | (_, CallStatus::Completed) => return,
+            _ => (party, status.as_str(), if is_bridged { "connected" } else { "ringing" }, ""),
+        };
+        let subtype = if party == Party::CALLER { Subtype::Agent } else { Subtype::Customer };
+        let event = CallEvent {
+            name,
+            subtype,
+            party,
+            state,
+            is_bridged: state == "connected",
+            cause,
+            co_agent: None,
+            phone: PhoneType::Pstn,
+            visit: None,
+        };
+        self.tell_agent(agent, AgentEvent::Call(event));
+    }
+}

@@ -1,0 +1,233 @@
+//! Performs the effects of the contact-centre program.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use serde_json::json;
+use tokio::sync::oneshot;
+use yunling_domain::centre::acd::Ticket;
+use yunling_domain::centre::operation::{CallControl, Refused};
+use yunling_domain::centre::{Name, acd, ivr};
+use yunling_domain::conversation::centre::{Command, Effect, Message};
+use yunling_domain::conversation::{Input, LegInput, Party};
+use yunling_domain::{ConversationId, IdKind, Micros, Number};
+use yunling_store::Lane;
+use yunling_store::centre::queue_calls;
+use yunling_store::centre::queue_calls::QueueCall;
+use yunling_store::centre::voicemails::NewVoicemail;
+use yunling_switch_contract::EventKind;
+
+use crate::calls::centre::journal::Entry;
+use crate::calls::runtime::Invite;
+use crate::calls::runtime::task::Task;
+
+use yunling_switch_contract as engine;
+
+/// A slow database must not delay routing.
+const LAST_AGENT_TIMEOUT: Duration = Duration::from_millis(500);
+
+impl Task<'_> {
+    pub(crate) async fn perform(&mut self, at: Micros, effect: Effect) {
+        let (hub, row) = (&self.context.hub, &self.row.queued);
+        match effect {
+            Effect::NewLeg { party, target, info } => self.new_leg(at, party, target, info).await,
+            Effect::LegChanged(party, info) => {
+                let leg = self.leg_mut(party);
+                leg.row.info = Some(info.clone());
+                leg.writer.changed(info);
+            }
+            Effect::Ring(party) => {
+                self.engine.direct(engine::Command::Ring { leg: self.leg(party).id.clone() }).await;
+                self.leg_mut(party).writer.ringing(at);
+                self.feed(
+                    at,
+                    Input::Leg(party, LegInput::Ringing { code: 180, early_media: false }),
+                );
+            }
+            Effect::Answer(party) => {
+                self.engine
+                    .direct(engine::Command::Answer { leg: self.leg(party).id.clone() })
+                    .await
+            }
+            Effect::ReferResult(party, code) => {
+                self.engine
+                    .direct(engine::Command::TransferResult {
+                        leg: self.leg(party).id.clone(),
+                        code,
+                    })
+                    .await
+            }
+            Effect::SendDtmf(party, digits) => {
+                self.engine
+                    .direct(engine::Command::SendDtmf { leg: self.leg(party).id.clone(), digits })
+                    .await
+            }
+            Effect::Load(prompt) => self.centre().pending.prompt = prompt,
+            Effect::Acd(mut request) => {
+                if let acd::Request::Enqueue(ticket) = &mut request {
+                    ticket.last_agent = self.last_agent(&ticket.queue, at).await;
+                }
+                if let Some(notice) = hub.request(&row.account, &row.conversation_id, request) {
+                    self.feed_next(at, Message::Acd(notice));
+                }
+            }
+            Effect::Ask { url, step, wait_s } => self.ask(at, url, step, wait_s),
+            Effect::Voicemail(flow, step) => {
+                let call = self.centre();
+                call.pending.voicemail = Some(Box::new(NewVoicemail {
+                    conversation: row.conversation_id.clone(),
+                    caller: call.customer.clone(),
+                    called: call.called(),
+                    flow: flow.to_string(),
+                    step: step.to_string(),
+                    is_masked: call.is_masked,
+                }));
+            }
+            Effect::StoreCallBack(ticket) => {
+                let is_stored = self.store_call_back(at, ticket).await.is_some();
+                self.feed_next(at, Message::CallBackStored(is_stored));
+            }
+            Effect::Visit(visit) => {
+                hub.journal.add(&row.account, Entry::Visit(row.conversation_id.clone(), visit))
+            }
+            Effect::Agent(agent, event) => self.tell_agent(agent, event),
+            Effect::Reply(result) => {
+                if let Some(reply) = self.centre().pending.reply.take() {
+                    let _ = reply.send(result);
+                }
+            }
+        }
+    }
+
+    async fn last_agent(&mut self, queue: &str, now: Micros) -> Option<Name> {
+        let (app, call) = (&self.context.app, self.centre());
+        let since =
+            now.plus_days(-i64::from(call.account.routing.queues.get(queue)?.same_agent_days?));
+        let number = Number::parse_dialable(&call.customer).ok()?.stored();
+        let found = yunling_store::centre::agents::last_for(
+            app.store().reader(),
+            &call.account.id,
+            &number,
+            since,
+        );
+        let found = tokio::time::timeout(LAST_AGENT_TIMEOUT, found).await.ok()?;
+        found
+            .inspect_err(|error| tracing::warn!(%error, "failed to look up the last agent"))
+            .ok()?
+            .map(Name::from)
+    }
+
+    async fn store_call_back(&mut self, now: Micros, mut ticket: Ticket) -> Option<()> {
+        ticket.last_agent = self.last_agent(&ticket.queue, now).await;
+        let (context, row, variables) = (self.context, &self.row.queued, self.collected());
+        let centre = self.centre();
+        let call = QueueCall {
+            id: ConversationId::new(context.app.ids().mint(IdKind::Conversation)),
+            to: Number::parse_dialable(&centre.customer).ok()?,
+            from: centre.caller_id.clone(),
+            caller_id_pool: centre.caller_id_pool.clone(),
+            ticket,
+            variables,
+            user_data: centre.user_data.clone(),
+            is_call_back: true,
+            is_masked: centre.is_masked,
+            tries: 0,
+            due_at: now,
+        };
+        // Promise nothing that the gate would refuse.
+        centre.application.open_classes.get(&call.to.class())?;
+        let (account, stored) = (row.account.clone(), call.clone());
+        let written = context.app.store().writer().write(Lane::Live, move |tx| {
+            Box::pin(async move { queue_calls::insert(tx, &account, &stored).await })
+        });
+        written
+            .await
+            .inspect_err(|error| tracing::warn!(%error, "failed to store a call-back"))
+            .ok()?;
+        context.hub.add_outbound(&row.account, call, Some(row.conversation_id.clone()));
+        Some(())
+    }
+
+    fn ask(&mut self, now: Micros, url: Option<String>, step: Option<(Name, Name)>, wait_s: u32) {
+        let (hub, live, row, variables) = (
+            Arc::clone(&self.context.hub),
+            Arc::clone(&self.live),
+            &self.row.queued,
+            self.collected(),
+        );
+        let (call, (flow, step)) = (self.centre(), step.unwrap_or_default());
+        let body = json!({
+            "type": if url.is_some() { "flow.ask" } else { "inbound.route" },
+            "accountSid": row.account,
+            "appSid": row.application,
+            "conversationSid": row.conversation_id,
+            "callSid": row.call_id,
+            "caller": call.customer,
+            "called": call.called(),
+            "flow": flow,
+            "step": step,
+            "variables": variables,
+            "timestamp": now.stamp14(call.account.zone),
+        });
+        let (application, id) =
+            (Arc::clone(&call.application), format!("msg_{}_{}", row.call_id, now.0));
+        tokio::spawn(async move {
+            let reply = match url.as_deref().or(application.inbound_url.as_deref()) {
+                Some(url) => {
+                    hub.asker()
+                        .ask(
+                            url,
+                            (&id, &body.to_string()),
+                            &application.webhook_secrets,
+                            wait_s,
+                            now,
+                        )
+                        .await
+                }
+                None => {
+                    Err("the number has no `to`, and its application no `inbound_url`".to_owned())
+                }
+            };
+            live.notify(Message::Reply(reply.and_then(|body| ivr::Reply::parse(&body))));
+        });
+    }
+
+    /// Takes a message from the ACD, the back end or an agent.
+    pub(crate) fn receive(
+        &mut self,
+        message: Message,
+        invite: Option<Box<Invite>>,
+        reply: Option<oneshot::Sender<Result<(), Refused>>>,
+    ) {
+        let now = self.anchor.now();
+        if let Some(centre) = &mut self.centre {
+            (centre.pending.reply, centre.invite) = (reply, invite);
+            return self.feed_next(now, message);
+        }
+        // Of the operations, a notice or click-to-call on an agent's phone has only `hangup`.
+        let is_hang_up =
+            matches!(message, Message::Command(_, Command::Control(CallControl::HangUp)));
+        if is_hang_up {
+            self.live.cancel.cancel();
+        }
+        if let Some(reply) = reply {
+            let _ = reply.send(if is_hang_up { Ok(()) } else { Err(Refused::CallState) });
+        }
+    }
+
+    /// Translates what a SIP phone's own keys do.
+    pub(crate) fn phone_message(&self, party: Party, event: &EventKind) -> Option<Message> {
+        let routing = &self.centre.as_ref()?.account.routing;
+        Some(match event {
+            EventKind::Held => Message::PhoneHold(party, true),
+            EventKind::Resumed => Message::PhoneHold(party, false),
+            EventKind::TransferRequested { replaces: Some(_), .. } => {
+                Message::Refer(party, Some(CallControl::ConsultComplete))
+            }
+            EventKind::TransferRequested { target, .. } => {
+                Message::Refer(party, routing.dialled(target).map(CallControl::Transfer))
+            }
+            _ => return None,
+        })
+    }
+}

@@ -1,0 +1,153 @@
+//! Sets up the legs of a contact-centre call: inbound, to a number, or to an agent's phone.
+
+use serde_json::json;
+use yunling_domain::centre::{Name, PhoneType};
+use yunling_domain::conversation::Party;
+use yunling_domain::conversation::centre::{LegInfo, LegRole, Target};
+use yunling_domain::{EndKind, Micros, Number};
+use yunling_switch_contract::{Codec, PhoneId};
+
+use crate::calls::runtime::leg::Place;
+use crate::calls::runtime::task::Task;
+use crate::calls::runtime::{CentreCall, Invite};
+use crate::calls::trunks::trunk;
+
+use yunling_app::compliance::caller_id_pools;
+use yunling_app::requests::click_spec::Side;
+use yunling_switch_contract as engine;
+
+impl Task<'_> {
+    pub(super) async fn new_leg(
+        &mut self,
+        at: Micros,
+        party: Party,
+        target: Target,
+        info: LegInfo,
+    ) {
+        let agent = info.agent.as_deref().unwrap_or_default().to_owned();
+        let side = match &target {
+            // The dispatcher has chosen a campaign's caller ID.
+            _ if party == Party::FIRST && self.leg(party).passed.is_some() => return,
+            Target::Number { to, by } => Side {
+                number: to.stored(),
+                shown: to.to_string(),
+                line: self
+                    .caller_id(to, by.as_ref())
+                    .await
+                    .map(|from| from.stored())
+                    .unwrap_or_default(),
+            },
+            Target::Incoming | Target::Phone { .. } => {
+                Side { number: agent.clone(), shown: agent, line: String::new() }
+            }
+        };
+        let from = Some(side.line.clone()).filter(|line| !line.is_empty());
+        if party != Party::FIRST {
+            self.add_leg(party, side, Some(info), None);
+        }
+        let leg = self.leg_mut(party);
+        match target {
+            Target::Number { .. } => leg.row.from_number = from,
+            Target::Phone { auto_answer } => leg.auto_answer = auto_answer,
+            Target::Incoming => self.accept(at, party).await,
+        }
+    }
+
+    /// The agent's pool or caller ID, else the call's, else the application's first.
+    async fn caller_id(&mut self, to: &Number, by: Option<&Name>) -> Option<Number> {
+        let app = &self.context.app;
+        let CentreCall { account, application, caller_id, caller_id_pool, .. } = &*self.centre();
+        let agent = by.and_then(|agent| account.routing.agents.get(agent));
+        let of_agent = agent
+            .map(|agent| (agent.caller_id_pool.as_deref(), agent.caller_id.as_ref()))
+            .unwrap_or_default();
+        for (pool, number) in [of_agent, (caller_id_pool.as_deref(), caller_id.as_ref())] {
+            if let Some(pool) = pool {
+                match caller_id_pools::choose(app, account, application, pool, to).await {
+                    Ok(Some(chosen)) => return Some(chosen),
+                    Ok(None) => {}
+                    Err(error) => {
+                        tracing::warn!(%error, pool, "failed to choose a caller ID from a pool")
+                    }
+                }
+            }
+            if application
+                .caller_ids
+                .iter()
+                .any(|id| id.allowed_for_application && Some(&id.number) == number)
+            {
+                return number.cloned();
+            }
+        }
+        application
+            .caller_ids
+            .iter()
+            .find(|id| id.allowed_for_application)
+            .map(|id| id.number.clone())
+    }
+
+    async fn accept(&mut self, at: Micros, party: Party) {
+        let Invite { incoming, trunk } =
+            *self.centre().invite.take().expect("an inbound leg follows its INVITE");
+        let (owner, leg) = (self.route.owner(), self.leg_mut(party));
+        (leg.inbound_trunk, leg.permit) = trunk.unzip();
+        let accept = engine::Accept {
+            incoming: incoming.id,
+            leg: leg.id.clone(),
+            owner,
+            peer: leg.inbound_trunk.as_deref().map(trunk::peer),
+            codecs: leg
+                .inbound_trunk
+                .as_deref()
+                .map_or(vec![Codec::Pcma, Codec::Pcmu], trunk::codecs),
+        };
+        leg.place = Place::Engine;
+        let is_stored = leg.writer.started(&leg.row, Some(json!(incoming.dialog))).await;
+        if !is_stored || !self.engine.command(engine::Command::Accept(Box::new(accept))).await {
+            self.context.engine.refuse(incoming.id, 503);
+            self.fail(at, party, EndKind::NoRoom, "failed to accept the call");
+        }
+    }
+
+    /// Rings an agent's SIP phone or WebPhone, which takes no trunk channel.
+    pub(crate) async fn dial_phone(&mut self, at: Micros, party: Party, info: LegInfo) {
+        let agent = self.agent_ref(info.agent.unwrap_or_default());
+        let (is_browser, customer) =
+            (info.endpoint == PhoneType::Browser, self.customer_for(&agent.number));
+        // A page gets the number from its events, in the form that it may see.
+        let from =
+            if is_browser || customer.is_masked { String::new() } else { customer.number.clone() };
+        let leg = &mut self.legs[usize::from(party.0)];
+        if !leg.writer.started(&leg.row, None).await {
+            return self.fail(at, party, EndKind::NoRoom, "failed to store the leg");
+        }
+        if let Some(initiated) = leg.initiated.take() {
+            self.outbox.emit(initiated);
+        }
+        let page = is_browser.then(|| {
+            self.context.hub.with_stream(&agent, |stream| stream.ring(&leg.id, leg.auto_answer))
+        });
+        let dial = engine::DialPhone {
+            leg: leg.id.clone(),
+            owner: self.route.owner(),
+            phone: PhoneId { account: agent.account.as_str().into(), user: agent.number },
+            page,
+            from,
+            auto_answer: leg.auto_answer,
+        };
+        leg.place = Place::Engine;
+        if !self.engine.command(engine::Command::DialPhone(Box::new(dial))).await {
+            self.fail(at, party, EndKind::NoRoom, "the call engine is overloaded");
+        }
+    }
+
+    /// The customer's leg. An agent who calls a colleague takes that place.
+    pub(crate) fn customer_party(&self) -> Party {
+        let is_second = self
+            .legs
+            .get(1)
+            .and_then(|leg| leg.row.info.as_ref())
+            .is_some_and(|info| info.role == LegRole::Customer);
+        if is_second { Party::CALLEE } else { Party::FIRST }
+    }
+}

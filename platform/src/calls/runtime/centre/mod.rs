@@ -1,0 +1,161 @@
+//! The part of a conversation's task that contact-centre calls and agents need.
+
+mod agent_events;
+mod effects;
+mod legs;
+
+use std::sync::Arc;
+
+use tokio::sync::oneshot;
+use yunling_app::config::directory::{Account, Application, Trunk};
+use yunling_app::conversations::status_callbacks::Listener;
+use yunling_app::{App, AppError};
+use yunling_domain::campaign::Variables;
+use yunling_domain::centre::acd::Ticket;
+use yunling_domain::centre::operation::Refused;
+use yunling_domain::centre::{Name, Prompt};
+use yunling_domain::contents::Content;
+use yunling_domain::conversation::centre::{Origin, Plan};
+use yunling_domain::conversation::{Conversation, DialOptions};
+use yunling_domain::{AccountId, ApplicationId, Lang, Number, error_code};
+use yunling_store::attempts::NewAttempt;
+use yunling_store::centre::voicemails::NewVoicemail;
+use yunling_switch_contract::Incoming;
+
+use crate::calls::dispatch::admission::Permit;
+use crate::calls::dispatch::gate::Passed;
+use crate::calls::runtime::playback::Prompts;
+use crate::calls::runtime::program::Program;
+use crate::calls::runtime::task::Task;
+
+/// An INVITE that awaits its leg.
+pub(crate) struct Invite {
+    pub(crate) incoming: Incoming,
+    pub(crate) trunk: Option<(Arc<Trunk>, Permit)>,
+}
+
+/// The task's state for a contact-centre call.
+pub(crate) struct CentreCall {
+    /// As configured when the call started.
+    pub(crate) account: Arc<Account>,
+    pub(crate) application: Arc<Application>,
+    /// In national form; empty if withheld.
+    pub(crate) customer: String,
+    pub(crate) user_data: Option<String>,
+    pub(crate) is_masked: bool,
+    /// The inbound number, or the requested caller ID.
+    pub(crate) caller_id: Option<Number>,
+    pub(crate) caller_id_pool: Option<String>,
+    pub(crate) invite: Option<Box<Invite>>,
+    pub(crate) pending: Pending,
+}
+
+/// What an input or effect leaves for the next effect.
+#[derive(Default)]
+pub(crate) struct Pending {
+    pub(super) prompt: Prompt,
+    pub(super) voicemail: Option<Box<NewVoicemail>>,
+    pub(super) reply: Option<oneshot::Sender<Result<(), Refused>>>,
+}
+
+impl CentreCall {
+    pub(crate) fn new(
+        app: &App,
+        account: &AccountId,
+        application: &ApplicationId,
+    ) -> Result<Self, AppError> {
+        let directory = app.directory();
+        let found = directory
+            .account(account)
+            .cloned()
+            .zip(directory.application(account, application).cloned());
+        let (account, application) =
+            found.ok_or_else(|| AppError::new(error_code::UNKNOWN_APPLICATION))?;
+        Ok(Self {
+            account,
+            application,
+            customer: String::new(),
+            user_data: None,
+            is_masked: false,
+            caller_id: None,
+            caller_id_pool: None,
+            invite: None,
+            pending: Pending::default(),
+        })
+    }
+
+    pub(crate) fn program(
+        self,
+        app: &App,
+        origin: Origin,
+        mut variables: Variables,
+        listener: Option<Listener>,
+    ) -> Program {
+        variables.insert("caller".to_owned(), self.customer.clone());
+        variables.insert("called".to_owned(), self.called());
+        let calls = &app.settings().calls;
+        let plan = Plan {
+            origin,
+            routing: Arc::clone(&self.account.routing),
+            application: self.application.id.clone(),
+            variables,
+            record: self.application.record_agent_calls,
+            dial: DialOptions { trunks: 1, ring_ms: calls.ring_ms, no_reply_ms: calls.no_reply_ms },
+        };
+        Program {
+            machine: Conversation::centre(plan),
+            prompts: Prompts::Named {
+                application: Arc::clone(&self.application),
+                names: Default::default(),
+                last_minute: None,
+            },
+            callee: None,
+            cap: None,
+            listener,
+            is_masked: self.is_masked,
+            user_data: self.user_data.clone(),
+            centre: Some(Box::new(self)),
+        }
+    }
+
+    fn called(&self) -> String {
+        self.caller_id.as_ref().map(Number::to_string).unwrap_or_default()
+    }
+}
+
+/// A campaign's call into a queue.
+pub(super) fn campaign_program(
+    app: &App,
+    row: &NewAttempt,
+    passed: &Passed,
+    queue: Name,
+    greeting: Vec<(Content, Lang)>,
+    variables: Variables,
+    user_data: Option<String>,
+) -> Result<Program, AppError> {
+    let call = CentreCall {
+        customer: passed.to.to_string(),
+        caller_id: Some(passed.from.clone()),
+        user_data,
+        ..CentreCall::new(app, &row.account, &row.application)?
+    };
+    let origin = Origin::Outbound {
+        customer: passed.to.clone(),
+        greeting: Prompt { contents: greeting, ..Prompt::default() },
+        ticket: Ticket::new(queue, row.application.clone(), app.clock().now()),
+    };
+    Ok(call.program(app, origin, variables, None))
+}
+
+impl Task<'_> {
+    fn centre(&mut self) -> &mut CentreCall {
+        self.centre.as_mut().expect("only contact-centre calls have these effects")
+    }
+
+    /// What flows have collected, without the numbers, which have their own fields.
+    fn collected(&self) -> Variables {
+        let mut variables = self.machine.variables().cloned().unwrap_or_default();
+        variables.retain(|name, _| name != "caller" && name != "called");
+        variables
+    }
+}

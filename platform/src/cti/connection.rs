@@ -1,0 +1,303 @@
+//! One CTI connection: authentication, then requests, events and heartbeats.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use poem::web::Data;
+use poem::web::websocket::{Message, WebSocket, WebSocketStream};
+use poem::{Request, Response};
+use serde_json::{Map, Value, json};
+use yunling_app::agents::session;
+use yunling_app::agents::session::Session;
+use yunling_app::ports::AgentRef;
+use yunling_app::{AppError, agents};
+use yunling_domain::centre::acd::{Activity, AgentView};
+use yunling_domain::centre::operation::{Operation, Params};
+use yunling_domain::{Lang, error_code};
+
+use crate::calls::Hub;
+use crate::calls::centre::stream::Subscription;
+
+use futures_util::StreamExt;
+use poem::{IntoResponse, handler};
+use yunling_app::accounts::sign_in::Client;
+
+use super::{Handshake, limits, send};
+use crate::calls::centre::stream::flag;
+
+const AUTH_TIMEOUT: Duration = Duration::from_secs(10);
+const HEARTBEAT: Duration = Duration::from_secs(5);
+const SILENCE: Duration = Duration::from_secs(18);
+const MAX_REQUEST_BYTES: usize = 8 * 1024;
+const MAX_REQUESTS_PER_S: u32 = 20;
+const MAX_ID_BYTES: usize = 64;
+
+#[handler]
+pub(super) fn open(socket: WebSocket, request: &Request, hub: Data<&Arc<Hub>>) -> Response {
+    let (hub, handshake) = (Arc::clone(&hub), Handshake::of(&hub.app, request));
+    let address =
+        crate::http::client_address(request).map(|address| address.to_string()).unwrap_or_default();
+    let client = Client { address, user_agent: String::new() };
+    let upgraded = socket.config(limits()).on_upgrade(async move |mut socket| {
+        if let Some(mut connection) =
+            Box::pin(authenticate(&mut socket, hub, handshake, client)).await
+        {
+            connection.run(&mut socket).await;
+        }
+        send(&mut socket, Message::close()).await
+    });
+    upgraded.into_response()
+}
+
+/// A request's `id`, and its operation and parameters if it is well-formed.
+type Received = (Value, Result<(String, Map<String, Value>), AppError>);
+
+async fn receive(socket: &mut WebSocketStream) -> Option<Received> {
+    loop {
+        match socket.next().await?.ok()? {
+            Message::Text(text) => return Some(parse(text.as_bytes())),
+            Message::Binary(bytes) => return Some(parse(&bytes)),
+            Message::Close(_) => return None,
+            Message::Ping(_) | Message::Pong(_) => {}
+        }
+    }
+}
+
+fn parse(bytes: &[u8]) -> Received {
+    if bytes.len() > MAX_REQUEST_BYTES {
+        return (
+            Value::Null,
+            Err(AppError::new(error_code::BODY_TOO_LARGE)
+                .with_detail(format!("expected at most {MAX_REQUEST_BYTES} bytes"))),
+        );
+    }
+    let Ok(mut fields) = serde_json::from_slice::<Map<String, Value>>(bytes) else {
+        return (
+            Value::Null,
+            Err(AppError::new(error_code::MALFORMED_JSON).with_detail("expected a JSON object")),
+        );
+    };
+    let bad = |field, problem| Err(AppError::field(error_code::BAD_PARAMETER, field, problem));
+    let Some(id) = fields.remove("id").filter(Value::is_number) else {
+        return (Value::Null, bad("id", "expected a number"));
+    };
+    let request = match (fields.remove("op"), fields.remove("params").unwrap_or_default()) {
+        (Some(Value::String(op)), Value::Object(params)) => Ok((op, params)),
+        (Some(Value::String(op)), Value::Null) => Ok((op, Map::new())),
+        (Some(Value::String(_)), _) => bad("params", "expected an object"),
+        _ => bad("op", "expected the name of an operation"),
+    };
+    (id, request)
+}
+
+fn reply(id: &Value, result: Result<Value, AppError>, lang: Lang) -> Message {
+    let (code, message, data) = match result {
+        Ok(data) => ("00000".to_owned(), "success".to_owned(), data),
+        Err(error) => {
+            let summary = match (error.code == error_code::SIGN_IN_REFUSED, lang) {
+                (true, Lang::Zh) => "应用、坐席号或密码错误",
+                (true, Lang::En) => "Wrong application, agent number or password",
+                (false, Lang::Zh) => error.code.zh,
+                (false, Lang::En) => error.code.en,
+            };
+            let message = error.field.as_ref().map_or(summary.to_owned(), |field| {
+                format!("{summary} ({field}: {})", error.detail)
+            });
+            (error.code.number.to_string(), message, json!({ "errorDetail": error.detail }))
+        }
+    };
+    Message::Text(json!({ "type": "reply", "id": id, "statusCode": code, "statusMsg": message, "data": data }).to_string())
+}
+
+async fn authenticate(
+    socket: &mut WebSocketStream,
+    hub: Arc<Hub>,
+    handshake: Handshake,
+    client: Client,
+) -> Option<Connection> {
+    let (id, request) = tokio::time::timeout(AUTH_TIMEOUT, receive(socket)).await.ok()??;
+    let lang = request
+        .as_ref()
+        .ok()
+        .and_then(|(_, params)| params.get("lang")?.as_str()?.parse().ok())
+        .unwrap_or_default();
+    let opened = match request {
+        Ok((op, params)) if op == "auth" => {
+            Connection::open(hub, Params(&params), &handshake, &client, lang).await
+        }
+        Ok(_) => Err(AppError::field(error_code::UNAUTHORIZED, "op", "expected auth first")),
+        Err(error) => Err(error),
+    };
+    let (connection, result) = match opened {
+        Ok((connection, data)) => (Some(connection), Ok(data)),
+        Err(error) => (None, Err(error)),
+    };
+    send(socket, reply(&id, result, lang)).await.and(connection)
+}
+
+struct Connection {
+    hub: Arc<Hub>,
+    session: Session,
+    subscription: Subscription,
+    page: String,
+    encrypts: bool,
+    lang: Lang,
+}
+
+impl Drop for Connection {
+    fn drop(&mut self) {
+        self.hub.disconnect(&self.session.agent, self.subscription.id);
+    }
+}
+
+impl Connection {
+    async fn open(
+        hub: Arc<Hub>,
+        params: Params<'_>,
+        handshake: &Handshake,
+        client: &Client,
+        lang: Lang,
+    ) -> Result<(Self, Value), AppError> {
+        hub.ready().await?;
+        let (page, encrypts) =
+            (params.required("page", MAX_ID_BYTES)?, params.flag("encryptNumber")?);
+        if page.len() < 8
+            || !page.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_-".contains(&byte))
+        {
+            return Err(AppError::field(
+                error_code::BAD_PARAMETER,
+                "page",
+                "expected 8 to 64 letters, digits, underscores or hyphens",
+            ));
+        }
+        let resume = params
+            .text("stream", MAX_ID_BYTES)?
+            .zip(params.text("after", MAX_ID_BYTES)?.and_then(|after| after.parse().ok()));
+        handshake.check_origin(
+            &hub.app,
+            params.text("appSid", MAX_ID_BYTES)?.unwrap_or_default().trim(),
+        )?;
+        let session = session::authenticate(&hub.app, params, client).await?;
+        let (subscription, view) = hub.connect(&session.agent, &page, resume)?;
+        let connection = Self { hub, session, subscription, page, encrypts, lang };
+        let data = connection.describe(&view, &handshake.base_url);
+        Ok((connection, data))
+    }
+
+    fn describe(&self, view: &AgentView, base_url: &str) -> Value {
+        let (app, agent @ AgentRef { account, application, number }) =
+            (&self.hub.app, &self.session.agent);
+        let (work_status, pause_cause) =
+            match view.sign_in.as_ref().map(|sign_in| sign_in.pause.as_deref()) {
+                None => ("0", ""),
+                Some(_) if view.activity == Activity::WrapUp => ("2", "wrapup"),
+                Some(Some(cause)) => ("2", cause),
+                Some(None) => ("1", ""),
+            };
+        let ice_servers = app.settings().phones.ice_servers.iter().map(|server| {
+            json!({
+                "urls": server.urls,
+                "username": server.username.as_deref().unwrap_or_default(),
+                "credential": server.credential.as_ref().map_or("", |secret| secret.expose()),
+            })
+        });
+        self.with_credentials(json!({
+            "phoneType": view.sign_in.as_ref().map_or(view.agent.phone, |sign_in| sign_in.phone).code(),
+            "workStatus": work_status,
+            "pauseCause": pause_cause,
+            "agentName": view.agent.name.as_deref().unwrap_or_default(),
+            "pstnNumber": view.agent.pstn_number.as_ref().map_or("", |number| number.national()),
+            "sipNumber": format!("{number}.{account}"),
+            "wsAddr": format!("{base_url}/sip/{application}/{number}/{}", self.page),
+            "isSupervisor": flag(agents::is_supervisor(app, agent)),
+            "iceServers": ice_servers.collect::<Vec<_>>(),
+            "stream": self.subscription.stream,
+            "seq": self.subscription.seq.to_string(),
+            "isReplayed": flag(self.subscription.is_replayed),
+        }))
+    }
+
+    fn with_credentials(&self, mut data: Value) -> Value {
+        let (app, agent) = (&self.hub.app, &self.session.agent);
+        data["sipPwd"] = json!(
+            session::sip_passwords(app, &agent.account, &agent.number)
+                .into_iter()
+                .next()
+                .unwrap_or_default()
+        );
+        data["resumeToken"] = json!(self.session.token(app));
+        data
+    }
+
+    /// Events wait while a request runs, so that its reply goes first.
+    async fn run(&mut self, socket: &mut WebSocketStream) -> Option<()> {
+        let mut heartbeat =
+            tokio::time::interval_at(tokio::time::Instant::now() + HEARTBEAT, HEARTBEAT);
+        let (mut heard_at, mut second, mut requests) = (Instant::now(), Instant::now(), 0);
+        loop {
+            let message = tokio::select! {
+                biased;
+                event = self.subscription.events.recv() => {
+                    let event = event?;
+                    let (seq, name, data) = (event.seq, event.name, event.data(self.encrypts));
+                    let frame = json!({ "type": "event", "seq": seq, "name": name, "data": data });
+                    Message::Text(frame.to_string())
+                }
+                _ = heartbeat.tick() => Box::pin(self.heartbeat()).await?,
+                received = receive(socket) => {
+                    let (id, request) = received?;
+                    heard_at = Instant::now();
+                    if second.elapsed().as_secs() > 0 {
+                        (second, requests) = (heard_at, 0);
+                    }
+                    requests += 1;
+                    reply(&id, Box::pin(self.perform(request, requests)).await, self.lang)
+                }
+                () = tokio::time::sleep_until((heard_at + SILENCE).into()) => return None,
+            };
+            send(socket, message).await?;
+        }
+    }
+
+    /// Returns `None` once the agent's credential is revoked.
+    async fn heartbeat(&self) -> Option<Message> {
+        let app = &self.hub.app;
+        self.hub.with_stream(&self.session.agent, |stream| stream.trim(app.clock().now()));
+        let is_revoked = self
+            .session
+            .verify(app)
+            .await
+            .is_err_and(|error| error.code == error_code::SIGN_IN_REFUSED);
+        (!is_revoked).then(|| Message::text(r#"{"type":"ping"}"#))
+    }
+
+    async fn perform(
+        &self,
+        request: Result<(String, Map<String, Value>), AppError>,
+        this_second: u32,
+    ) -> Result<Value, AppError> {
+        if this_second > MAX_REQUESTS_PER_S {
+            return Err(AppError::field(
+                error_code::OVERLOADED,
+                "op",
+                format!("expected at most {MAX_REQUESTS_PER_S} requests a second"),
+            ));
+        }
+        let ((op, params), agent) = (request?, &self.session.agent);
+        match op.as_str() {
+            "ping" => Ok(self.with_credentials(json!({}))),
+            "attach" => {
+                self.hub.attach(agent, &self.page, Params(&params).flag("hasAudio")?);
+                Ok(json!({}))
+            }
+            _ => {
+                let (operation, who) =
+                    (Operation::parse(&op, Params(&params))?, format!("agent {}", agent.number));
+                let conversation =
+                    agents::operate(&self.hub.app, agent, &who, Some(&self.page), operation)
+                        .await?;
+                Ok(conversation.map_or(json!({}), |id| json!({ "conversationSid": id })))
+            }
+        }
+    }
+}

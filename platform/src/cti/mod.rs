@@ -1,0 +1,89 @@
+//! PhoneKit's server side: the CTI WebSocket, SIP over WebSocket, and its files (docs/CTI.md).
+
+mod connection;
+mod files;
+mod sip_socket;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use poem::http::header;
+use poem::web::websocket::{Message, WebSocketConfig, WebSocketStream};
+use poem::{Request, Route};
+use yunling_app::{App, AppError};
+use yunling_domain::{ApplicationId, error_code};
+
+use crate::calls::Hub;
+
+use futures_util::SinkExt;
+use poem::{EndpointExt, get};
+
+pub(crate) use self::files::file;
+
+const SEND_TIMEOUT: Duration = Duration::from_secs(10);
+/// The library's default of 128 KiB would dominate an idle agent's memory.
+const READ_BUFFER_BYTES: usize = 4_096;
+const MAX_FRAME_BYTES: usize = 64 * 1024;
+
+pub(crate) fn mount(routes: Route, hub: Option<&Arc<Hub>>) -> Route {
+    let routes =
+        routes.at("/PhoneKit.zip", get(files::serve)).at("/PhoneKit/*path", get(files::serve));
+    let Some(hub) = hub else { return routes };
+    routes
+        .at("/cti", get(connection::open).data(Arc::clone(hub)))
+        .at("/sip/:application/:agent/:page", get(sip_socket::open).data(Arc::clone(hub)))
+}
+
+fn limits() -> WebSocketConfig {
+    WebSocketConfig::default()
+        .read_buffer_size(READ_BUFFER_BYTES)
+        .write_buffer_size(0)
+        .max_message_size(Some(MAX_FRAME_BYTES))
+        .max_frame_size(Some(MAX_FRAME_BYTES))
+}
+
+/// Returns `None` if the socket is closed or stalled.
+async fn send(socket: &mut WebSocketStream, message: Message) -> Option<()> {
+    tokio::time::timeout(SEND_TIMEOUT, socket.send(message)).await.ok()?.ok()
+}
+
+/// Where a WebSocket handshake came from, and how it addressed us.
+struct Handshake {
+    origin: String,
+    is_own_origin: bool,
+    base_url: String,
+}
+
+impl Handshake {
+    fn of(app: &App, request: &Request) -> Self {
+        let (origin, host) = (
+            request.header(header::ORIGIN).unwrap_or_default(),
+            request.header(header::HOST).unwrap_or_default(),
+        );
+        let public =
+            app.settings().http.public_url.as_ref().map(|url| url.origin().ascii_serialization());
+        let is_own_origin = origin.split_once("://").is_some_and(|(_, rest)| rest == host)
+            || public.as_deref() == Some(origin);
+        let base_url = match (public, request.header("x-forwarded-proto")) {
+            (Some(_), _) => app.settings().public_url().replacen("http", "ws", 1),
+            (None, Some("https" | "wss")) => format!("wss://{host}"),
+            (None, _) => format!("ws://{host}"),
+        };
+        Self { origin: origin.to_owned(), is_own_origin, base_url }
+    }
+
+    /// An unknown application passes here, and fails authentication.
+    fn check_origin(&self, app: &App, application: &str) -> Result<(), AppError> {
+        let directory = app.directory();
+        let application = directory
+            .owner_of(application)
+            .and_then(|account| account.applications.get(&ApplicationId::new(application)));
+        if self.is_own_origin
+            || application.is_none_or(|application| application.origins.contains(&self.origin))
+        {
+            return Ok(());
+        }
+        Err(AppError::new(error_code::ORIGIN_NOT_ALLOWED)
+            .with_detail("add the page's origin to the application's origins"))
+    }
+}

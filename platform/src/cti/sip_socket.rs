@@ -1,0 +1,89 @@
+//! Passes a WebPhone's SIP WebSocket (RFC 7118) to the switch.
+
+use std::net::SocketAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use poem::http::StatusCode;
+use poem::web::Data;
+use poem::web::websocket::{Message, WebSocket};
+use poem::{Request, Response};
+use tokio::sync::mpsc;
+use yunling_app::ports::AgentRef;
+use yunling_domain::ApplicationId;
+
+use crate::calls::Hub;
+
+use futures_util::StreamExt;
+use poem::web::Path;
+use poem::{IntoResponse, handler};
+use yunling_switch_contract as engine;
+
+use super::{Handshake, limits, send};
+
+const MAX_QUEUED: usize = 64;
+/// Keeps proxies from closing an idle socket.
+const PING: Duration = Duration::from_secs(20);
+
+/// The socket is open only to a page with a CTI connection, and SIP authenticates it again.
+#[handler]
+pub(super) async fn open(
+    socket: WebSocket,
+    request: &Request,
+    Path((application, number, page)): Path<(String, String, String)>,
+    hub: Data<&Arc<Hub>>,
+) -> poem::Result<Response> {
+    let (hub, directory) = (Arc::clone(&hub), hub.app.directory());
+    Handshake::of(&hub.app, request)
+        .check_origin(&hub.app, &application)
+        .or(Err(StatusCode::FORBIDDEN))?;
+    let account = directory
+        .owner_of(&application)
+        .filter(|account| account.routing.agents.contains_key(number.as_str()))
+        .ok_or(StatusCode::FORBIDDEN)?;
+    let agent = AgentRef {
+        account: account.id.clone(),
+        application: ApplicationId::new(application),
+        number: number.into(),
+    };
+    let (phone, name) = (
+        engine::PhoneId { account: account.id.as_str().into(), user: Arc::clone(&agent.number) },
+        page.clone(),
+    );
+    let context = hub.ready().await.or(Err(StatusCode::SERVICE_UNAVAILABLE))?;
+    let is_connected = move || hub.with_stream(&agent, |stream| stream.has_page(&name));
+    let remote = crate::http::client_address(request)
+        .zip(request.remote_addr().as_socket_addr())
+        .filter(|_| is_connected());
+    let remote =
+        remote.map(|(ip, peer)| SocketAddr::new(ip, peer.port())).ok_or(StatusCode::FORBIDDEN)?;
+    let (sender, mut outgoing) = mpsc::channel(MAX_QUEUED);
+    let opened = engine::WebSocket {
+        remote,
+        phone,
+        page,
+        send: Box::new(move |text| sender.try_send(text).is_ok()),
+    };
+    let input = context.engine.open_websocket(opened).ok_or(StatusCode::SERVICE_UNAVAILABLE)?;
+    let upgraded = socket.protocols(["sip"]).config(limits()).on_upgrade(async move |mut socket| {
+        let (mut ping, mut was_connected) = (tokio::time::interval(PING), true);
+        loop {
+            let is_open = tokio::select! {
+                received = socket.next() => match received? {
+                    Ok(Message::Text(text)) => input.receive(text.as_bytes()),
+                    Ok(Message::Binary(bytes)) => input.receive(&bytes),
+                    Ok(Message::Ping(_) | Message::Pong(_)) => true,
+                    Ok(Message::Close(_)) | Err(_) => false,
+                },
+                text = outgoing.recv() => send(&mut socket, Message::Text(text?)).await.is_some(),
+                _ = ping.tick() => {
+                    send(&mut socket, Message::Ping(Vec::new())).await?;
+                    // One check may fall into a reconnection.
+                    std::mem::replace(&mut was_connected, is_connected()) || was_connected
+                }
+            };
+            if !is_open { return Some(()); }
+        }
+    });
+    Ok(upgraded.into_response())
+}

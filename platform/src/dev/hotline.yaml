@@ -1,0 +1,35 @@
+          - { name: menu.wav, file: ./media/menu.wav }
+          - { name: position.wav, file: ./media/position.wav }
+          - { name: message.wav, file: ./media/message.wav }
+    inbound_numbers:
+      - { number: "$NUMBER", name: Hotline, application: "$APP", to: { flow: hotline } }
+    flows:
+      - name: hotline
+        application: "$APP"
+        start: menu
+        steps:
+          menu:
+            menu:
+              say: [{ type: voice, content: menu.wav }]
+              keys: { "1": sales, "2": support, "3": message }
+              otherwise: goodbye
+          sales: { queue: { queue: sales, otherwise: message } }
+          support: { queue: { queue: support, otherwise: message } }
+          message: { voicemail: { say: [{ type: voice, content: message.wav }], max_s: 10, next: goodbye } }
+          goodbye: { hang_up: { say: [{ type: voice, content: prompt3.wav }] } }
+    queues:
+      - name: sales
+        application: "$APP"
+        max_wait_s: 60
+        wrap_up_s: 5
+        dispositions: [已成交, 待跟进, 无意向]
+        announcements:
+          - after_s: 5
+            every_s: 20
+            say: [{ type: voice, content: position.wav }, { type: number, content: "{position}" }]
+      - { name: support, max_wait_s: 60, same_agent_days: 7 }
+    agents:
+      # 1001 answers in the browser. The others are phones on the simulated carrier.
+      - { number: "1001", user: $OWNER, password: "$PASSWORD", sip_password: "$PASSWORD", queues: { sales: 1 } }
+      - { number: "1002", password: "$PASSWORD", phone: pstn, pstn_number: "13900100050", reached_off_duty: true, queues: { sales: 2, support: 1 } }
+      - { number: "1003", password: "$PASSWORD", phone: pstn, pstn_number: "13900200050", reached_off_duty: true, queues: { support: 1 } }

@@ -1,0 +1,57 @@
+//! A signed request whose reply a caller waits for. It is sent once and never stored.
+
+use std::time::Duration;
+
+use yunling_app::App;
+use yunling_app::secrets::WebhookSecret;
+use yunling_domain::Micros;
+
+use super::guard::Guard;
+use super::sender::Sender;
+
+const MAX_WAIT_MS: u32 = 15_000;
+const MAX_REPLY_BYTES: usize = 32 * 1024;
+
+/// Sends `ask` requests with the signature and address guard of callbacks.
+#[derive(Debug)]
+pub struct Asker(Result<Sender, String>);
+
+impl Asker {
+    /// Uses the node's `callbacks.allow`.
+    pub fn new(app: &App) -> Self {
+        let guard =
+            Guard::new(app.settings().callbacks.allow.iter().map(|range| range.0).collect());
+        Self(Sender::new(guard, MAX_WAIT_MS).map_err(|error| error.to_string()))
+    }
+
+    /// Posts a message, given as ID and body. Returns a 2xx reply's body, or why there is none.
+    pub async fn ask(
+        &self,
+        url: &str,
+        message: (&str, &str),
+        secrets: &[WebhookSecret],
+        wait_s: u32,
+        now: Micros,
+    ) -> Result<Vec<u8>, String> {
+        let sender = self.0.as_ref()?;
+        let asking = async {
+            let url = sender.target(url, Some(secrets)).map_err(|(_, why)| why)?;
+            let mut response =
+                sender.post(url, message, secrets, now).await.map_err(|(_, why)| why)?;
+            if !response.status().is_success() {
+                return Err(format!("HTTP {}", response.status().as_u16()));
+            }
+            let mut body = Vec::new();
+            while let Some(chunk) = response.chunk().await.map_err(|_| "the reply was cut off")? {
+                body.extend_from_slice(&chunk);
+                if body.len() > MAX_REPLY_BYTES {
+                    return Err(format!("the reply is longer than {MAX_REPLY_BYTES} bytes"));
+                }
+            }
+            Ok(body)
+        };
+        tokio::time::timeout(Duration::from_secs(wait_s.into()), asking)
+            .await
+            .map_err(|_| format!("no reply within {wait_s} s"))?
+    }
+}
