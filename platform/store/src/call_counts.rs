@@ -48,12 +48,17 @@ pub(crate) async fn note(
     records: &[Cdr],
 ) -> Result<(), StoreError> {
     let mut quarters: BTreeMap<i64, (i64, i64, i64)> = BTreeMap::new();
-    for record in records {
+    // A contact-centre call counts once, however many phones it rang.
+    let is_counted = |record: &&Cdr| record.role.as_deref().is_none_or(|role| role == "customer");
+    for record in records.iter().filter(is_counted) {
         let at = record.started_at.0;
         let (calls, answered, talk_s) = quarters.entry(at - at.rem_euclid(QUARTER_US)).or_default();
         *calls += 1;
         *answered += i64::from(record.result == 0);
         *talk_s += i64::from(record.duration_s);
+    }
+    if quarters.is_empty() {
+        return Ok(());
     }
     let rows = quarters.into_iter().map(|(at, (calls, answered, talk_s))| ActiveModel {
         id: NotSet,

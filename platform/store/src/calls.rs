@@ -74,12 +74,35 @@ pub struct Cdr {
     pub role: Option<String>,
 }
 
+impl Cdr {
+    /// Whether this is a customer's incoming leg, whose `from_number` is the caller.
+    pub fn is_inbound(&self) -> bool {
+        self.kind == RequestKind::Inbound && self.leg == 0
+    }
+
+    /// Whether a phone or trunk was tried. SIP phones and WebPhones have no trunk.
+    pub fn was_dialled(&self) -> bool {
+        self.trunk.is_some()
+            || self.role.is_some()
+                && self.agent.is_some()
+                && (self.sip_code.is_some() || self.rule.is_none())
+    }
+}
+
+/// The SQL condition that the leg `alias` does not have a masked caller in `from_number`.
+pub(crate) fn caller_is_visible(alias: &str) -> String {
+    format!(
+        "({alias}.kind <> 'inbound' OR {alias}.leg <> 0 OR COALESCE((SELECT click.masked FROM click \
+         WHERE click.conversation_id = {alias}.conversation_id), 0) = 0)"
+    )
+}
+
 /// Which calls a list shows. Conditions are joined by "and".
 #[derive(Debug, Clone, Default)]
 pub struct CallFilter {
     /// To this number, as stored.
     pub to_number: Option<String>,
-    /// For a reader who sees numbers of masked conversations only in part: [`Self::to_number`] does
+    /// For a reader who sees numbers of masked conversations only in part: a search by number does
     /// not find them then.
     pub masked_numbers: bool,
     /// With this line number shown.
@@ -90,6 +113,14 @@ pub struct CallFilter {
     pub request_id: Option<RequestId>,
     /// With this result.
     pub result: Option<u8>,
+    /// Of this kind of request.
+    pub kind: Option<RequestKind>,
+    /// Of this agent.
+    pub agent: Option<String>,
+    /// Through this queue.
+    pub queue: Option<String>,
+    /// Of a contact-centre call, only the customer's leg.
+    pub customers_only: bool,
     /// Begun in this range.
     pub started: TimeRange,
 }
@@ -315,6 +346,21 @@ pub async fn list(
     }
     if let Some(number) = &filter.from_number {
         find = find.filter(Column::FromNumber.eq(number.as_str()));
+        if filter.masked_numbers {
+            find = find.filter(Expr::cust(caller_is_visible("\"call\"")));
+        }
+    }
+    for (column, value) in [
+        (Column::Kind, filter.kind.map(RequestKind::as_str)),
+        (Column::Agent, filter.agent.as_deref()),
+        (Column::Queue, filter.queue.as_deref()),
+    ] {
+        if let Some(value) = value {
+            find = find.filter(column.eq(value));
+        }
+    }
+    if filter.customers_only {
+        find = find.filter(Expr::cust("(role IS NULL OR role = 'customer')"));
     }
     if let Some(application) = &filter.application {
         find = find.filter(Column::Application.eq(application.as_str()));

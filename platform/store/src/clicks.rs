@@ -130,6 +130,10 @@ pub async fn list(
         .filter(Column::Account.eq(account.as_str()))
         .filter(Column::Application.eq(application.as_str()))
         .filter(compare::within(Column::CreatedAt, filter.created));
+    // Contact-centre calls have a row too, for masking and cancellation.
+    find = find.filter(sea_orm::sea_query::Expr::cust(
+        "COALESCE((SELECT kind FROM request WHERE request.id = click.request_id), 'click') = 'click'",
+    ));
     if let Some(subject) = &filter.subject {
         find = find.filter(Column::Subject.eq(subject.as_str()));
     }

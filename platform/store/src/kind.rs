@@ -23,6 +23,11 @@ pub enum RequestKind {
 }
 
 impl RequestKind {
+    /// Whether it is a contact-centre call with a request of its own.
+    pub const fn is_contact_centre(self) -> bool {
+        matches!(self, Self::Inbound | Self::Agent | Self::Queue)
+    }
+
     /// Whether the callee has not asked for the call, so that the account's do-not-call list and its
     /// caps hold for it. Whoever gets a captcha is just asking for one; whoever is connected by a
     /// click has one of the two waiting for it.

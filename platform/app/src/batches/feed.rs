@@ -1,6 +1,7 @@
 //! Queues the next numbers of each batch for the dispatcher, adds up results and finishes batches.
 //! All state is in the database, so a crash between two steps loses and repeats nothing.
 
+use super::caller_ids::CallerIds;
 use crate::{App, batches};
 use std::collections::BTreeSet;
 use yunling_domain::batch::{self, Backlog, CANCELLED_RULE, RATE_OVER_MS};
@@ -98,15 +99,19 @@ fn backlog(app: &App, live: &LiveBatch) -> Option<Backlog> {
 }
 
 async fn queue(app: &App, plan: Vec<(Batch, u32)>) -> Result<usize, StoreError> {
+    let mut caller_ids = Vec::new();
+    for (batch, share) in &plan {
+        caller_ids.push(CallerIds::choose(app, batch, *share).await?);
+    }
     let clerk = app.clone();
     app.store()
         .writer()
         .write_patiently(Lane::Bulk, move |tx| {
             Box::pin(async move {
                 let mut taken = Vec::new();
-                for (batch, share) in plan {
+                for ((batch, share), caller_ids) in plan.into_iter().zip(caller_ids) {
                     let numbers = take(tx, &batch, share).await?;
-                    taken.push((batch, numbers.into_iter()));
+                    taken.push((batch, caller_ids, numbers.into_iter()));
                 }
                 let attempts = in_turns(&clerk, taken);
                 if !attempts.is_empty() {
@@ -121,14 +126,14 @@ async fn queue(app: &App, plan: Vec<(Batch, u32)>) -> Result<usize, StoreError> 
 /// The first number of each batch, then the second of each…: they go out side by side.
 fn in_turns(
     app: &App,
-    mut taken: Vec<(Batch, std::vec::IntoIter<BatchNumber>)>,
+    mut taken: Vec<(Batch, CallerIds, std::vec::IntoIter<BatchNumber>)>,
 ) -> Vec<NewAttempt> {
     let now = app.clock().now();
     let mut attempts = Vec::new();
     while !taken.is_empty() {
-        taken.retain_mut(|(batch, numbers)| match numbers.next() {
+        taken.retain_mut(|(batch, caller_ids, numbers)| match numbers.next() {
             Some(number) => {
-                attempts.push(attempt(app, batch, number, now));
+                attempts.push(attempt(app, batch, caller_ids, number, now));
                 true
             }
             None => false,
@@ -137,9 +142,16 @@ fn in_turns(
     attempts
 }
 
-fn attempt(app: &App, batch: &Batch, number: BatchNumber, now: Micros) -> NewAttempt {
+fn attempt(
+    app: &App,
+    batch: &Batch,
+    caller_ids: &CallerIds,
+    number: BatchNumber,
+    now: Micros,
+) -> NewAttempt {
     let is_cancelled = batch.state == BatchState::Cancelled;
     let rule = if is_cancelled { CANCELLED_RULE } else { Rule::Passed.name() };
+    let from_number = caller_ids.of(&number.to_number).or_else(|| batch.from_number.clone());
     NewAttempt {
         call_id: CallId::new(app.ids().mint(IdKind::Call)),
         conversation_id: ConversationId::new(app.ids().mint(IdKind::Conversation)),
@@ -149,7 +161,7 @@ fn attempt(app: &App, batch: &Batch, number: BatchNumber, now: Micros) -> NewAtt
         lane: AttemptLane::Batch,
         to_number: number.to_number,
         to_shown: number.to_shown,
-        from_number: batch.from_number.clone(),
+        from_number,
         due_at: now,
         // A batch takes as long as it takes; of a cancelled one the dispatcher only writes results.
         deadline_at: if is_cancelled { now } else { PARKED },

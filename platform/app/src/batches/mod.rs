@@ -1,5 +1,6 @@
 //! Batches of voice notices.
 
+mod caller_ids;
 pub mod change;
 pub mod feed;
 pub mod get;

@@ -4,21 +4,36 @@
 
 use crate::{App, AppError};
 use serde_json::Value;
+use yunling_domain::Lang;
 use yunling_domain::Number;
 use yunling_domain::campaign::{
     CANCELLED_RULE, CampaignContents, Lines, Opening, PAUSED_RULE, Rule, Rules, Variables,
 };
+use yunling_domain::centre::Name;
+use yunling_domain::contents::Content;
 use yunling_domain::contents::NoticeSpec;
 use yunling_domain::error_code::{INTERNAL, UNSPEAKABLE};
 use yunling_store::attempts::NewAttempt;
 use yunling_store::campaigns::CampaignState;
 use yunling_store::campaigns::platform_side::{briefing, line_calls};
+use yunling_store::requests;
 
 /// What is to become of a call.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Brief {
     /// It says this.
     Say(NoticeSpec),
+    /// The customer hears the greeting and joins a queue.
+    Queue {
+        /// The queue's name.
+        queue: Name,
+        /// May be empty.
+        greeting: Vec<(Content, Lang)>,
+        /// The list row's values.
+        variables: Variables,
+        /// The row's `userdata`, or else the campaign's.
+        user_data: Option<String>,
+    },
     /// It is not dialled; its number goes back.
     Withhold(&'static str),
 }
@@ -51,7 +66,10 @@ pub async fn run(app: &App, attempt: &NewAttempt, spec: Value) -> Result<Brief, 
     if rests(app, attempt, &found.rules.lines).await? {
         return Ok(Brief::Withhold(Rule::CallerIdsRest.name()));
     }
-    if !is_in_hours(app, attempt, found.rules) {
+    let queue = found.rules.queue.clone();
+    if !is_in_hours(app, attempt, found.rules)
+        || queue.as_ref().is_some_and(|queue| !is_open(app, attempt, queue))
+    {
         return Ok(Brief::Withhold(Rule::CallingWindow.name()));
     }
     let contents: CampaignContents =
@@ -61,7 +79,19 @@ pub async fn run(app: &App, attempt: &NewAttempt, spec: Value) -> Result<Brief, 
     let spec = contents
         .fill(&variables)
         .map_err(|error| AppError::new(UNSPEAKABLE).with_detail(error.to_string()))?;
-    Ok(Brief::Say(spec))
+    let Some(queue) = queue else { return Ok(Brief::Say(spec)) };
+    let request =
+        requests::get(app.store().reader(), &attempt.account, &attempt.request_id).await?;
+    let user_data = found.userdata.or_else(|| request?.accepted.userdata);
+    Ok(Brief::Queue { queue, greeting: spec.contents, variables, user_data })
+}
+
+/// The queue may have closed or been deleted while the call waited for a line.
+fn is_open(app: &App, attempt: &NewAttempt, queue: &str) -> bool {
+    app.directory().account(&attempt.account).is_some_and(|account| {
+        let routing = &account.routing;
+        routing.queues.get(queue).is_some_and(|queue| routing.is_open(queue, app.clock().now()))
+    })
 }
 
 /// The call's deadline is the end of the hours as they were when it was queued; the operator may have

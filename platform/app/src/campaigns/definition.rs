@@ -12,6 +12,7 @@ use yunling_domain::campaign::{
     CampaignContents, Caps, ContentTemplate, FillError, Lines, RestRule, RetryOn, RetryRule, Rules,
     Schedule, TimeOfDay, Window, Zones,
 };
+use yunling_domain::centre::Name;
 use yunling_domain::contents::MAX_CONTENTS;
 use yunling_domain::cron::Cron;
 use yunling_domain::error_code::{
@@ -33,6 +34,8 @@ pub struct Definition {
     pub appid: String,
     /// What is said.
     pub contents: Vec<ItemText>,
+    /// The queue that customers join; the contents are then an optional greeting.
+    pub queue: Option<String>,
     /// The language of contents that name none.
     pub lang: Option<String>,
     /// How often it is said, 1 to 3.
@@ -174,7 +177,7 @@ fn contents(
     definition: &Definition,
     application: &Application,
 ) -> Result<CampaignContents, AppError> {
-    if definition.contents.is_empty() {
+    if definition.contents.is_empty() && queue_name(definition).is_none() {
         return Err(missing("contents"));
     }
     if definition.contents.len() > MAX_CONTENTS {
@@ -266,6 +269,7 @@ fn rules(
         caps: definition.caps,
         lines: lines(account, application, definition)?,
         has_key,
+        queue: queue(account, definition)?,
     })
 }
 
@@ -341,4 +345,25 @@ fn caller_ids(application: &Application, texts: &[String]) -> Result<Vec<String>
         }
     });
     ids.collect()
+}
+
+fn queue_name(definition: &Definition) -> Option<&str> {
+    definition.queue.as_deref().map(str::trim).filter(|name| !name.is_empty())
+}
+
+fn queue(account: &Account, definition: &Definition) -> Result<Option<Name>, AppError> {
+    let Some(name) = queue_name(definition) else { return Ok(None) };
+    if !account.routing.queues.contains_key(name) {
+        return Err(bad("queue", "the account has no queue with this name"));
+    }
+    for (field, text) in [
+        ("finishkey", &definition.finishkey),
+        ("repeatkey", &definition.repeatkey),
+        ("finishvoice", &definition.finishvoice),
+    ] {
+        if text.as_deref().is_some_and(|text| !text.trim().is_empty()) {
+            return Err(bad(field, "not allowed with queue: a greeting takes no keys"));
+        }
+    }
+    Ok(Some(name.into()))
 }

@@ -1,14 +1,17 @@
 //! Settles ended calls, queues due numbers and retries, and finishes campaigns.
 //! All state is in the database, so a crash between two steps loses and repeats nothing.
 
+use super::pacing;
 use super::{recur, settle};
 use crate::{App, compliance};
 use std::collections::{BTreeSet, HashMap, HashSet};
+use yunling_assets::area;
 use yunling_domain::batch::{self, Backlog};
 use yunling_domain::campaign::{
     CALLED_RULE, CANCELLED_RULE, Caps, Decision, Facts, Line, NumberResult, PAUSED_RULE, PastCall,
     Rules, decide,
 };
+use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, CallId, ConversationId, IdKind, Micros, Number};
 use yunling_store::attempts::{self, AttemptLane, NewAttempt};
 use yunling_store::campaigns::platform_side::{
@@ -68,9 +71,12 @@ pub async fn accounts_due(app: &App) -> Result<BTreeSet<AccountId>, StoreError> 
 }
 
 async fn has_numbers_due(app: &App, campaign: &Campaign, now: Micros) -> Result<bool, StoreError> {
+    // After the end, the remaining numbers are closed even if no agent is free.
+    let is_over = campaign.rules.schedule.ends_at.is_some_and(|end| end <= now);
     Ok(calls_somebody(app, campaign)
         && !rules_of(app, campaign).schedule.waits_for_hours(now)
-        && has_due(app.store().reader(), &campaign.id, due_by(campaign, now)).await?)
+        && has_due(app.store().reader(), &campaign.id, due_by(campaign, now)).await?
+        && (is_over || pacing::room(app, app.store().reader(), campaign).await? > 0))
 }
 
 /// Takes one turn for the campaigns of an account, or of all accounts.
@@ -227,9 +233,10 @@ impl Known {
         now: Micros,
     ) -> Decision {
         let past = self.past.get(&number.to_number).map_or(&[][..], Vec::as_slice);
+        let looked_up = rules.lines.local_presence.then(|| area::code_of(to)).flatten();
         let facts = Facts {
             to,
-            area: number.area.as_deref(),
+            area: number.area.as_deref().or(looked_up),
             do_not_call: self.listed.contains(&number.to_number),
             not_before: number.due_at,
             avoid: number.avoid.as_deref(),
@@ -292,6 +299,7 @@ async fn carry_out(
     let mut counts = Counts::default();
     let mut shown: HashMap<String, u32> = HashMap::new();
     let (mut rows, mut calls) = (Vec::new(), Vec::new());
+    let room = pacing::room(app, tx, campaign).await?;
     for number in numbers {
         // It was read by the same grammar when the list was taken in.
         let Ok(to) = Number::parse_dialable(&number.to_number) else {
@@ -302,7 +310,7 @@ async fn carry_out(
         };
         match known.decide(&rules, &to, &number, now) {
             Decision::Call { from, until } => {
-                if !send_out(tx, id, number.n).await? {
+                if rows.len() >= room || !send_out(tx, id, number.n).await? {
                     continue;
                 }
                 if let Some(from) = &from {
@@ -356,7 +364,11 @@ fn attempt(
         deadline_at: until,
         rule: Some(CALLED_RULE.to_owned()),
         created_at: now,
-        info: None,
+        info: campaign
+            .rules
+            .queue
+            .clone()
+            .map(|queue| LegInfo { queue: Some(queue), ..LegInfo::customer(false) }),
     }
 }
 

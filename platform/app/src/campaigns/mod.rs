@@ -11,7 +11,10 @@ pub mod expire;
 pub mod feed;
 pub mod get;
 pub mod list;
+mod pacing;
 pub mod plan;
+#[cfg(test)]
+mod queue_tests;
 mod recur;
 pub mod redefine;
 #[cfg(test)]

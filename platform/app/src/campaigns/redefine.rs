@@ -110,6 +110,7 @@ fn unlike(stands: &CampaignView, wanted: &Checked) -> Option<&'static str> {
     let (said, says) = (&stands.contents, &wanted.contents);
     let cron = wanted.cron.clone().map(String::from);
     let fields = [
+        ("queue", stands.progress.campaign.rules.queue == wanted.rules.queue),
         ("contents", said.contents == says.contents),
         ("times", said.times == says.times),
         ("finishkey", said.finish_key == says.finish_key),

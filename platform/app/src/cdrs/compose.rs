@@ -81,7 +81,11 @@ pub(crate) async fn compose(
                     true => number_privacy::hidden(&leg.to_number),
                     false => national(&leg.to_number),
                 };
-                (national(&leg.from_number), to)
+                let from = match caller_only.is_some() && leg.is_inbound() {
+                    true => number_privacy::hidden(&leg.from_number),
+                    false => national(&leg.from_number),
+                };
+                (from, to)
             })
             .collect();
         let recording = around.recordings.get(conversation).map(|one| recordings::facts(app, one));
@@ -101,7 +105,7 @@ pub(crate) async fn compose(
             recording_duration_s: recording.as_ref().and_then(|recording| recording.duration_s),
             user_data: around
                 .own_user_data
-                .get(&row.call_id)
+                .get(&legs[0].call_id)
                 .or_else(|| around.user_data.get(&row.request_id))
                 .map(String::as_str),
             ending,
@@ -120,7 +124,7 @@ pub(crate) async fn compose(
 }
 
 /// The callee's answer is what a click-to-call conversation is about (RESOLUTIONS, byeType).
-const fn answered(bye_type: ByeType) -> bool {
+pub(crate) const fn answered(bye_type: ByeType) -> bool {
     match bye_type {
         ByeType::CallerNotAnswered | ByeType::CallerLeftEarly | ByeType::CalleeNotAnswered => false,
         ByeType::CallerHungUp | ByeType::CalleeHungUp | ByeType::TimeLimit => true,
@@ -174,6 +178,11 @@ async fn look_around(
     for leg in calls::of_conversations(reader, account, &ids).await? {
         around.legs.entry(leg.conversation_id.clone()).or_default().push(leg);
     }
+    // A search by agent finds a campaign call at a later leg, but its user data belongs to leg 0.
+    let firsts = around.legs.values().filter_map(|legs| legs.first());
+    let firsts: Vec<&CallId> =
+        firsts.filter(|leg| leg.kind == RequestKind::Campaign).map(|leg| &leg.call_id).collect();
+    around.own_user_data.extend(campaigns::user_data(reader, account, &firsts).await?);
     let talks = talks::these(reader, account, &ids).await?;
     around.talks = talks.into_iter().map(|talk| (talk.conversation.clone(), talk)).collect();
     if sight.recordings {

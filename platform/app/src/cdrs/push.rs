@@ -98,6 +98,7 @@ pub async fn these(
 /// The `webhook-id` under which a record was sent when its conversation ended.
 fn sent_as(row: &Cdr) -> String {
     match row.kind {
+        RequestKind::Campaign if row.bye_type.is_some() => format!("msg_{}", row.conversation_id),
         RequestKind::Click | RequestKind::Inbound | RequestKind::Agent | RequestKind::Queue => {
             format!("msg_{}", row.conversation_id)
         }

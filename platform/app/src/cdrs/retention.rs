@@ -4,6 +4,7 @@
 use crate::App;
 use yunling_domain::{AccountId, Micros};
 use yunling_store::cdrs::platform_side;
+use yunling_store::centre::retention;
 use yunling_store::credentials::platform_side::deleted_accounts;
 use yunling_store::{Cursor, Lane, StoreError};
 
@@ -61,6 +62,7 @@ async fn of_account(app: &App, account: &AccountId, before: Micros) -> Result<u6
     }
     // Behind the others, so that there are few left to look at.
     drop_callbacks(app, account, before).await?;
+    purge_centre(app, account, before).await?;
     Ok(deleted)
 }
 
@@ -74,6 +76,19 @@ async fn drop_callbacks(app: &App, account: &AccountId, before: Micros) -> Resul
             Box::pin(async move { platform_side::purge_callbacks(tx, &tenant, before, turn).await })
         });
         if dropping.await? < u64::from(turn) {
+            return Ok(());
+        }
+    }
+}
+
+async fn purge_centre(app: &App, account: &AccountId, before: Micros) -> Result<(), StoreError> {
+    let turn = u32::try_from(yunling_store::BULK_ROWS).unwrap_or(u32::MAX);
+    loop {
+        let tenant = account.clone();
+        let purging = app.store().writer().write_patiently(Lane::Bulk, move |tx| {
+            Box::pin(async move { retention::purge(tx, &tenant, before, turn).await })
+        });
+        if purging.await? < u64::from(turn) {
             return Ok(());
         }
     }

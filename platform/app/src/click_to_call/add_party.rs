@@ -2,6 +2,7 @@
 
 use super::submit::{ClickRequest, gate, validate};
 use crate::auth::{Dial, Granted};
+use crate::compliance::caller_id_pools;
 use crate::conversations::find;
 use crate::ports::Command;
 use crate::ports::CommandError;
@@ -34,6 +35,10 @@ pub async fn add_party(
         .application(account, application)
         .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let checked = validate::addition(request, application)?;
+    let tenant = directory.account(account).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+    let pool = ("calleeCliPool", checked.callee_pool.as_deref());
+    let pooled =
+        caller_id_pools::requested(app, tenant, application, pool, &checked.callee).await?;
     if talks::get(app.store().reader(), account, conversation).await?.is_some() {
         return Err(AppError::new(CONVERSATION_ENDED));
     }
@@ -42,7 +47,7 @@ pub async fn add_party(
         app,
         application,
         ("callee", &checked.callee),
-        ("calleeCli", checked.callee_cli.as_ref()),
+        ("calleeCli", pooled.as_ref().or(checked.callee_cli.as_ref())),
         app.clock().now(),
     )?;
     let addition = AdditionSpec {

@@ -23,7 +23,7 @@ pub async fn cancel(
     page: Option<&Page>,
 ) -> Result<(), AppError> {
     let account = caller.account();
-    let click = find::find(app, account, application, conversation, page).await?;
+    let click = find::find_any(app, account, application, conversation, page).await?;
     let runs_here =
         app.conversations().filter(|talks| talks.phase(account, conversation).is_some());
     if let Some(conversations) = runs_here {

@@ -5,11 +5,13 @@ use std::collections::{HashMap, HashSet};
 use parking_lot::Mutex;
 use yunling_assets::area;
 use yunling_domain::campaign::{Choice, Line, Lines, PastCall};
+use yunling_domain::error_code::CALLER_ID_NOT_FOR_APPLICATION;
 use yunling_domain::{AccountId, Micros, Number};
 use yunling_store::{StoreError, caller_ids};
 
-use crate::App;
 use crate::config::directory::{Account, Application};
+use crate::requests::fields::{FieldText, bad, optional};
+use crate::{App, AppError};
 
 /// How long a sticky pool remembers a callee's caller ID.
 const STICKY_DAYS: i64 = 180;
@@ -60,6 +62,50 @@ pub async fn choose(
         }
     };
     Ok(chosen.and_then(|index| Number::parse_dialable(&lines[index].number).ok()))
+}
+
+/// Reads the pool field that may replace the caller-ID field `field`: `fromPool` for `from`.
+pub(crate) fn read_name(
+    field: &str,
+    number: &FieldText,
+    pool: &FieldText,
+) -> Result<Option<String>, AppError> {
+    let pool_field = format!("{field}Pool");
+    let Some(name) = optional(&pool_field, pool)? else { return Ok(None) };
+    if optional(field, number)?.is_some() {
+        return Err(bad(&pool_field, format!("expected either {field} or {pool_field}, not both")));
+    }
+    Ok(Some(name.trim().to_owned()))
+}
+
+/// Checks the pool that a request names in `field`, and returns its first usable number.
+pub(crate) fn check(
+    account: &Account,
+    application: &Application,
+    field: &str,
+    pool: &str,
+) -> Result<Number, AppError> {
+    let rules = account.caller_id_pools.get(pool);
+    let rules =
+        rules.ok_or_else(|| bad(field, "the account has no caller-ID pool with this name"))?;
+    let first = allowed(application, rules).into_iter().next();
+    first.and_then(|line| Number::parse_dialable(&line.number).ok()).ok_or_else(|| {
+        let detail = "the application may not use any caller ID of this pool";
+        AppError::field(CALLER_ID_NOT_FOR_APPLICATION, field, detail)
+    })
+}
+
+/// Checks the pool that a request names, if any, and chooses from it.
+pub(crate) async fn requested(
+    app: &App,
+    account: &Account,
+    application: &Application,
+    (field, pool): (&str, Option<&str>),
+    to: &Number,
+) -> Result<Option<Number>, AppError> {
+    let Some(pool) = pool else { return Ok(None) };
+    check(account, application, field, pool)?;
+    Ok(Box::pin(choose(app, account, application, pool, to)).await?)
 }
 
 fn allowed(application: &Application, rules: &Lines) -> Vec<Line> {

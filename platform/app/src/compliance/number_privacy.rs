@@ -5,6 +5,7 @@ use crate::auth::{Granted, ReadCalls, Scope};
 use crate::{App, AppError};
 use std::collections::BTreeSet;
 use yunling_domain::conversation::Party;
+use yunling_domain::conversation::centre::LegRole;
 use yunling_domain::event::{ConversationEvent, EventBody};
 use yunling_domain::numbers::masked;
 use yunling_domain::{AccountId, ConversationId};
@@ -33,12 +34,17 @@ pub(crate) async fn of_records(
     caller: &Granted<ReadCalls>,
     records: &mut [Cdr],
 ) -> Result<(), StoreError> {
-    let clicks = records.iter().filter(|record| record.kind == RequestKind::Click);
+    let clicks = records
+        .iter()
+        .filter(|record| record.kind == RequestKind::Click || record.bye_type.is_some());
     let conversations = clicks.map(|record| record.conversation_id.clone()).collect();
     for click in of_conversations(app, caller, conversations).await? {
-        for record in records.iter_mut() {
-            if record.conversation_id == click.conversation && record.call_id != click.caller_call {
+        for record in records.iter_mut().filter(|leg| leg.conversation_id == click.conversation) {
+            if record.call_id != click.caller_call {
                 record.to_number = hidden(&record.to_number);
+            }
+            if record.is_inbound() {
+                record.from_number = hidden(&record.from_number);
             }
         }
     }
@@ -57,6 +63,13 @@ pub(crate) async fn of_attempt(
     let conversations = [attempt.queued.conversation_id.clone()].into();
     for click in of_conversations(app, caller, conversations).await? {
         let queued = &mut attempt.queued;
+        if queued
+            .info
+            .as_ref()
+            .is_some_and(|info| info.is_inbound && info.role == LegRole::Customer)
+        {
+            queued.from_number = queued.from_number.as_deref().map(hidden);
+        }
         if queued.call_id != click.caller_call {
             (queued.to_number, queued.to_shown) =
                 (hidden(&queued.to_number), masked(&queued.to_shown));
@@ -79,10 +92,13 @@ pub(crate) fn of_events(events: &mut [ConversationEvent]) {
 /// Masks what this reader may not see of a request.
 pub(crate) fn of_request(caller: &Granted<ReadCalls>, request: &mut Request) {
     let accepted = &mut request.accepted;
-    let is_masked = accepted.kind == RequestKind::Click
-        && accepted.spec.get("masked").and_then(serde_json::Value::as_bool) == Some(true);
+    let is_masked = accepted.spec.get("masked").and_then(serde_json::Value::as_bool) == Some(true);
     if is_masked && !sees_all(caller) {
-        accepted.to_raw = masked(&national(&accepted.to_raw));
+        if accepted.kind == RequestKind::Inbound {
+            accepted.from_number = accepted.from_number.as_deref().map(hidden);
+        } else {
+            accepted.to_raw = hidden(&accepted.to_raw);
+        }
     }
 }
 

@@ -7,12 +7,28 @@ use yunling_domain::error_code::{CONVERSATION_ELSEWHERE, NOT_FOUND, UNKNOWN_APPL
 use yunling_domain::{AccountId, ApplicationId, ConversationId};
 use yunling_store::attempts::{self, AttemptState};
 use yunling_store::clicks::{self, Click};
+use yunling_store::{RequestKind, requests};
 
-/// The click of a conversation.
+/// Like [`find_any`], but only for click-to-call.
+pub(crate) async fn find(
+    app: &App,
+    account: &AccountId,
+    application: &ApplicationId,
+    conversation: &ConversationId,
+    page: Option<&Page>,
+) -> Result<Click, AppError> {
+    let click = find_any(app, account, application, conversation, page).await?;
+    match requests::get(app.store().reader(), account, &click.request).await? {
+        Some(request) if request.accepted.kind == RequestKind::Click => Ok(click),
+        _ => Err(unknown(conversation)),
+    }
+}
+
+/// The click row of a click-to-call or contact-centre conversation.
 ///
 /// # Errors
 /// `UNKNOWN_APPLICATION`, `NOT_FOUND`.
-pub(crate) async fn find(
+pub(crate) async fn find_any(
     app: &App,
     account: &AccountId,
     application: &ApplicationId,
@@ -28,10 +44,12 @@ pub(crate) async fn find(
         .filter(|click| {
             page.is_none_or(|page| click.subject.as_deref() == Some(page.subject.as_str()))
         })
-        .ok_or_else(|| {
-            let detail = format!("the application has no conversation {conversation}");
-            AppError::field(NOT_FOUND, "conversationSid", detail)
-        })
+        .ok_or_else(|| unknown(conversation))
+}
+
+fn unknown(conversation: &ConversationId) -> AppError {
+    let detail = format!("the application has no conversation {conversation}");
+    AppError::field(NOT_FOUND, "conversationSid", detail)
 }
 
 /// Makes sure that a conversation which is not over can be steered from here: it runs on this node,

@@ -121,7 +121,9 @@ fn delivery(app: &App, listener: &Listener, told: &LegStatus) -> NewDelivery {
         true => masked(&told.shown),
         false => told.shown.clone(),
     };
-    let from = match listener.is_masked && told.is_inbound {
+    // An agent's keypad leg is inbound too, but its `from` is not a customer.
+    let is_customer = listener.kind == yunling_store::RequestKind::Inbound && !told.is_called;
+    let from = match listener.is_masked && told.is_inbound && is_customer {
         true => masked(&national(&told.line)),
         false => national(&told.line),
     };

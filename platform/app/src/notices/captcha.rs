@@ -5,6 +5,7 @@ use super::submit::validate;
 use super::submit::validate::{Callee, Checked};
 use super::submit::{Accepted, Envelope, Single};
 use crate::auth::{Granted, SendNotices};
+use crate::compliance::caller_id_pools;
 use crate::notices;
 use crate::requests;
 use crate::requests::fields::{FieldText, json_fields, number, optional, required};
@@ -23,6 +24,8 @@ pub struct CaptchaRequest {
     pub to: FieldText,
     /// `from`
     pub from: FieldText,
+    /// Additive `fromPool`: a caller-ID pool, instead of `from`.
+    pub from_pool: FieldText,
     /// `lang`
     pub lang: FieldText,
     /// `userdata`
@@ -46,6 +49,7 @@ impl CaptchaRequest {
             code: field("code"),
             to: field("to"),
             from: field("from"),
+            from_pool: field("fromPool"),
             lang: field("lang"),
             userdata: field("userdata"),
             cdr_url: field("cdrUrl"),
@@ -88,6 +92,7 @@ fn check(request: &CaptchaRequest, times: u8) -> Result<Checked<Callee>, AppErro
     Ok(Checked {
         to,
         from,
+        from_pool: caller_id_pools::read_name("from", &request.from, &request.from_pool)?,
         spec: NoticeSpec::captcha(code, lang, times),
         userdata: userdata.map(str::to_owned),
         cdr_url: requests::fields::url("cdrUrl", &request.cdr_url)?,

@@ -126,6 +126,10 @@ async fn playing(
 
 /// Whether a request's contents name the recording. One that cannot be read may.
 fn plays(request: &Request, name: &str) -> bool {
+    // Their audio belongs to flows and queues, whose references are checked as resources.
+    if request.accepted.kind.is_contact_centre() {
+        return false;
+    }
     let spec = request.accepted.spec.clone();
     if request.accepted.kind == RequestKind::Click {
         let spec = serde_json::from_value::<ClickSpec>(spec);

@@ -124,7 +124,7 @@ fn sum<'a>(at: Micros, counts: impl Iterator<Item = &'a CallCount>) -> CallCount
 }
 
 async fn lately(app: &App, caller: &Granted<ReadCalls>) -> Result<Vec<FailedLately>, AppError> {
-    let filter = CallFilter { result: Some(1), ..CallFilter::default() };
+    let filter = CallFilter { result: Some(1), customers_only: true, ..CallFilter::default() };
     let page = PageRequest { limit: LEGS_READ, after: None };
     let legs = cdrs::list_calls(app, caller, &filter, &page).await?.rows;
     let mut seen = HashSet::new();
@@ -138,7 +138,7 @@ fn failure(leg: Cdr) -> FailedLately {
         hangup_reason: leg.hangup_reason.as_deref(),
         sip_code: leg.sip_code,
         rule: leg.rule.as_deref(),
-        was_dialled: leg.trunk.is_some(),
+        was_dialled: leg.was_dialled(),
     });
     FailedLately {
         conversation: leg.conversation_id,

@@ -87,6 +87,7 @@ fn rules() -> Rules {
             rest: Some(RestRule { below_percent: 15, over_calls: 30, rest_min: 180 }),
         },
         has_key: true,
+        queue: None,
     }
 }
 

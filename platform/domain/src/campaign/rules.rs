@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 use super::{Caps, Lines, RetryRule, Schedule, TimeOfDay, Zones};
+use crate::centre::Name;
 
 /// Windows, retry rules, pauses and caller IDs of one campaign have an end.
 const MOST_WINDOWS: usize = 50;
@@ -31,6 +32,9 @@ pub struct Rules {
     pub lines: Lines,
     /// Whether a confirming key is waited for.
     pub has_key: bool,
+    /// The queue that customers join after they answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub queue: Option<Name>,
 }
 
 /// Rules that are not taken: fault of the client.
@@ -168,6 +172,7 @@ pub(super) mod tests {
                 rest: None,
             },
             has_key: false,
+            queue: None,
         }
     }
 

@@ -18,6 +18,7 @@ use yunling_store::calls::{CallFilter, Cdr};
 
 use super::Problem;
 use super::caller::Caller;
+use super::cdr_conditions::CallType;
 use super::query::{page, range, shown};
 use crate::api::tags::Tags;
 use crate::api::voice::live_state;
@@ -80,6 +81,16 @@ struct Call {
     /// What was measured of its media.
     #[oai(skip_serializing_if_is_none)]
     figures: Option<Any<Value>>,
+    /// In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
+    /// (only rung or consulted) or `supervisor`.
+    #[oai(skip_serializing_if_is_none)]
+    role: Option<String>,
+    /// The agent on this leg.
+    #[oai(skip_serializing_if_is_none)]
+    agent_no: Option<String>,
+    /// The queue that the call came through.
+    #[oai(skip_serializing_if_is_none)]
+    queue: Option<String>,
 }
 
 impl From<Cdr> for Call {
@@ -107,6 +118,9 @@ impl From<Cdr> for Call {
             input_key: record.input_key,
             rule: record.rule,
             figures: record.figures.map(Any),
+            role: record.role,
+            agent_no: record.agent,
+            queue: record.queue,
         }
     }
 }
@@ -115,6 +129,7 @@ impl From<Attempt> for Call {
     fn from(attempt: Attempt) -> Self {
         let state = live_state(&attempt).to_owned();
         let queued = attempt.queued;
+        let info = queued.info.as_ref();
         Self {
             call_id: queued.call_id.to_string(),
             conversation_id: queued.conversation_id.to_string(),
@@ -138,6 +153,9 @@ impl From<Attempt> for Call {
             input_key: None,
             rule: queued.rule,
             figures: None,
+            role: info.map(|info| info.role.name().to_owned()),
+            agent_no: info.and_then(|info| info.agent.as_deref()).map(str::to_owned),
+            queue: info.and_then(|info| info.queue.as_deref()).map(str::to_owned),
         }
     }
 }
@@ -222,7 +240,7 @@ impl CallsApi {
         request_id: Query<Option<String>>,
         /// To this number, in any form.
         to: Query<Option<String>>,
-        /// With this line number shown, in any form.
+        /// With this caller ID, or from this inbound caller, in any form.
         from: Query<Option<String>>,
         /// 0 answered, 1 not.
         result: Query<Option<u8>>,
@@ -234,6 +252,13 @@ impl CallsApi {
         limit: Query<Option<u32>>,
         /// The `nextCursor` of the page before.
         cursor: Query<Option<String>>,
+        /// Of this call type. Not indexed: combine it with a time range.
+        #[oai(name = "callType")]
+        call_type: Query<Option<CallType>>,
+        /// Legs of the agent with this number.
+        agent: Query<Option<String>>,
+        /// Legs that came through this queue.
+        queue: Query<Option<String>>,
     ) -> Result<Json<CallPage>, Problem> {
         if result.0.is_some_and(|result| result > 1) {
             return Err(AppError::field(BAD_PARAMETER, "result", "expected 0 or 1").into());
@@ -245,6 +270,10 @@ impl CallsApi {
             request_id: request_id.0.map(RequestId::new),
             result: result.0,
             masked_numbers: false,
+            kind: call_type.0.map(CallType::kind),
+            agent: agent.0,
+            queue: queue.0,
+            customers_only: false,
             started: range(since.0.as_deref(), until.0.as_deref())?,
         };
         let page = page(limit.0, cursor.0.as_deref())?;

@@ -59,6 +59,12 @@ pub(super) enum CallType {
     Click,
     /// A campaign.
     Campaign,
+    /// A call to an inbound number.
+    Inbound,
+    /// A call placed by an agent.
+    Agent,
+    /// A call-back or API call that dials a customer into a queue.
+    Queue,
 }
 
 /// Why a leg ended.
@@ -76,13 +82,16 @@ pub(super) enum Cause {
 }
 
 impl CallType {
-    const fn kind(self) -> RequestKind {
+    pub(super) const fn kind(self) -> RequestKind {
         match self {
             Self::Notice => RequestKind::Notice,
             Self::Captcha => RequestKind::Captcha,
             Self::Batch => RequestKind::Batch,
             Self::Click => RequestKind::Click,
             Self::Campaign => RequestKind::Campaign,
+            Self::Inbound => RequestKind::Inbound,
+            Self::Agent => RequestKind::Agent,
+            Self::Queue => RequestKind::Queue,
         }
     }
 }

@@ -44,7 +44,7 @@ struct CallDetailRecord {
     /// Who or what ended a click-to-call conversation.
     ended_by: String,
     hangup_reason: String,
-    /// `notice`, `captcha`, `batch` or `click`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     call_type: String,
     request_id: String,
     /// `0` if and only if the callee answered, else `1`.

@@ -102,7 +102,7 @@ struct FailingReceiver {
 #[oai(rename_all = "camelCase")]
 struct FailedConversation {
     conversation_id: String,
-    /// `notice`, `captcha`, `batch`, `campaign` or `click`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     kind: String,
     application_sid: String,
     /// Who was not reached.

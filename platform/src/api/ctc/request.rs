@@ -100,9 +100,15 @@ pub(super) struct Click2Call {
     /// show.
     #[oai(rename = "callerCli", skip_serializing_if_is_none)]
     caller_cli: Option<Text>,
+    /// Addition: the name of a caller-ID pool, instead of `callerCli`.
+    #[oai(rename = "callerCliPool", skip_serializing_if_is_none)]
+    caller_cli_pool: Option<Text>,
     /// The line number that the callee sees; absent: as above.
     #[oai(rename = "calleeCli", skip_serializing_if_is_none)]
     callee_cli: Option<Text>,
+    /// Addition: the name of a caller-ID pool, instead of `calleeCli`.
+    #[oai(rename = "calleeCliPool", skip_serializing_if_is_none)]
+    callee_cli_pool: Option<Text>,
     /// A file of the application's media library that the caller hears after it has answered, before
     /// the callee is called.
     #[oai(rename = "greetVoice", skip_serializing_if_is_none)]
@@ -160,6 +166,9 @@ pub(super) struct AddCall {
     /// The line number that it sees.
     #[oai(rename = "calleeCli", skip_serializing_if_is_none)]
     callee_cli: Option<Text>,
+    /// Addition: the name of a caller-ID pool, instead of `calleeCli`.
+    #[oai(rename = "calleeCliPool", skip_serializing_if_is_none)]
+    callee_cli_pool: Option<Text>,
     /// What the caller hears before the third party is called.
     #[oai(rename = "greetVoice", skip_serializing_if_is_none)]
     greet_voice: Option<Text>,

@@ -4,6 +4,7 @@
 
 mod admin;
 mod batch_rules;
+mod caller_id_pools;
 mod campaigns;
 mod captcha_rules;
 mod cdrs;
@@ -20,6 +21,7 @@ mod families;
 mod flows;
 mod hostile;
 mod idempotency;
+mod inbound_records;
 mod insight;
 mod isolation;
 mod jobs;

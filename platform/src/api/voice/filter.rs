@@ -46,6 +46,7 @@ impl CallQuery {
                 from: stamp("starttime", self.starttime, zone)?,
                 to: stamp("endtime", self.endtime, zone)?,
             },
+            ..CallFilter::default()
         })
     }
 }

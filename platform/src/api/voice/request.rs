@@ -73,6 +73,9 @@ pub(super) struct NoticeRequest {
     /// may show.
     #[oai(skip_serializing_if_is_none)]
     from: Option<Text>,
+    /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
+    #[oai(rename = "fromPool", skip_serializing_if_is_none)]
+    from_pool: Option<Text>,
     /// What is said, in order.
     #[oai(validator(min_items = 1, max_items = 50))]
     contents: Vec<NoticeContent>,
@@ -116,6 +119,9 @@ pub(super) struct BatchNoticeRequest {
     /// may show.
     #[oai(skip_serializing_if_is_none)]
     from: Option<Text>,
+    /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
+    #[oai(rename = "fromPool", skip_serializing_if_is_none)]
+    from_pool: Option<Text>,
     /// What is said, in order.
     #[oai(validator(min_items = 1, max_items = 50))]
     contents: Vec<NoticeContent>,
@@ -159,6 +165,9 @@ pub(super) struct CaptchaRequest {
     /// may show.
     #[oai(skip_serializing_if_is_none)]
     from: Option<Text>,
+    /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
+    #[oai(rename = "fromPool", skip_serializing_if_is_none)]
+    from_pool: Option<Text>,
     /// The language that it is spelled in.
     #[oai(skip_serializing_if_is_none)]
     lang: Option<Lang>,

@@ -130,9 +130,9 @@ impl Known {
             let stored = lasting(attempts::of_call(reader, account, &queued.call_id).await)?;
             return Ok(Self { rows: stored.flatten().into_iter().collect(), ..Self::default() });
         }
-        let stored = attempts::of_request(reader, account, &queued.request_id).await;
-        let mut rows = lasting(stored)?.unwrap_or_default();
-        rows.retain(|stored| stored.queued.conversation_id == *conversation);
+        let stored =
+            attempts::of_conversation(reader, account, &queued.request_id, conversation).await;
+        let rows = lasting(stored)?.unwrap_or_default();
         let request = lasting(requests::get(reader, account, &queued.request_id).await)?.flatten();
         let spec =
             request.as_ref().and_then(|request| program::spec::<ClickSpec>(&request.accepted).ok());

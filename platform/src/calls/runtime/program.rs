@@ -17,6 +17,7 @@ use yunling_store::RequestKind;
 use yunling_store::attempts::{AttemptLane, NewAttempt};
 use yunling_store::requests::{self, NewRequest, Request};
 
+use super::centre;
 use super::playback::Prompts;
 use crate::calls::dispatch::gate::Passed;
 use crate::calls::runtime::CentreCall;
@@ -98,6 +99,12 @@ async fn notice(
     let spec = if kind == RequestKind::Campaign {
         match brief::run(app, row, request.spec).await? {
             Brief::Say(spec) => spec,
+            Brief::Queue { queue, greeting, variables, user_data } => {
+                return centre::campaign_program(
+                    app, row, passed, queue, greeting, variables, user_data,
+                )
+                .map(Ok);
+            }
             Brief::Withhold(rule) => return Ok(Err(rule)),
         }
     } else {

@@ -1,9 +1,9 @@
 //! An account's attempts that are not over, as whoever looks at live calls needs them.
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
-    QuerySelect, sea_query::Expr,
+    sea_query::Expr,
 };
-use yunling_domain::{AccountId, ConversationId};
+use yunling_domain::{AccountId, ConversationId, RequestId};
 
 use super::{Attempt, read_all};
 use crate::{
@@ -14,7 +14,7 @@ use crate::{
 /// The condition of a partial index, word for word: ended rows are many.
 const HELD: &str = "state IN (1, 2, 3)";
 
-/// The account's attempts that a node has taken and that are not over, the newest first.
+/// All held rows of the account's newest `limit` conversations, newest first.
 ///
 /// # Errors
 /// Those of a read.
@@ -23,13 +23,18 @@ pub async fn held(
     account: &AccountId,
     limit: u64,
 ) -> Result<Vec<Attempt>, StoreError> {
-    let rows = Entity::find()
-        .filter(Expr::cust(HELD))
-        .filter(Column::Account.eq(account.as_str()))
-        .order_by_desc(Column::Id)
-        .limit(limit)
-        .all(connection)
-        .await?;
+    let sql = format!(
+        "SELECT * FROM attempt WHERE {HELD} AND conversation_id IN (SELECT conversation_id \
+         FROM attempt WHERE {HELD} AND account = ? GROUP BY conversation_id \
+         ORDER BY MIN(id) DESC LIMIT ?) AND account = ? ORDER BY id DESC"
+    );
+    let values = backend::values![
+        account.as_str(),
+        i64::try_from(limit).unwrap_or(i64::MAX),
+        account.as_str()
+    ];
+    let statement = backend::statement(connection.get_database_backend(), &sql, values);
+    let rows = Entity::find().from_raw_sql(statement).all(connection).await?;
     read_all(rows)
 }
 
@@ -64,7 +69,7 @@ pub async fn load(
     );
     let sql = format!(
         "SELECT (SELECT COUNT(DISTINCT conversation_id) {dialled}) AS conversations, \
-         (SELECT COUNT(*) {dialled}) AS calls, \
+         (SELECT COUNT(*) {dialled} AND (info IS NULL OR trunk IS NOT NULL)) AS calls, \
          (SELECT COUNT(*) FROM attempt WHERE state = 0 AND account = ?) + \
          (SELECT COUNT(*) FROM attempt WHERE {HELD} AND account = ? AND invited_at IS NULL) AS queued"
     );
@@ -121,4 +126,45 @@ pub async fn of_live_conversation(
         }
     }
     Ok(Vec::new())
+}
+
+/// The request of each queued or live contact-centre conversation that no agent has taken yet.
+///
+/// # Errors
+/// Those of a read.
+pub async fn unconnected(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+) -> Result<Vec<RequestId>, StoreError> {
+    // One statement, so that a row claimed meanwhile is seen once; two parts, for the partial indexes.
+    let legs = "SELECT request_id, conversation_id, info FROM attempt \
+                WHERE account = ? AND info IS NOT NULL";
+    let sql = format!(
+        "SELECT request_id FROM ({legs} AND state = 0 UNION ALL {legs} AND {HELD}) AS legs \
+         GROUP BY request_id, conversation_id \
+         HAVING COUNT(CASE WHEN info ->> 'role' = 'handler' THEN 1 END) = 0"
+    );
+    let rows: Vec<String> =
+        backend::query(connection, &sql, vec![account.as_str().into(); 2]).await?;
+    Ok(rows.into_iter().map(RequestId::new).collect())
+}
+
+/// Every row of one conversation, ended ones included, in leg order.
+///
+/// # Errors
+/// Those of a read.
+pub async fn of_conversation(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    request: &RequestId,
+    conversation: &ConversationId,
+) -> Result<Vec<Attempt>, StoreError> {
+    let rows = Entity::find()
+        .filter(Column::RequestId.eq(request.as_str()))
+        .filter(Column::ConversationId.eq(conversation.as_str()))
+        .filter(Column::Account.eq(account.as_str()))
+        .order_by_asc(Column::Id)
+        .all(connection)
+        .await?;
+    read_all(rows)
 }

@@ -21,7 +21,7 @@ use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, R
 
 pub(crate) use finish::end_all;
 pub use finish::{Ending, finish_attempt};
-pub use held::{Load, held, load, of_live_conversation};
+pub use held::{Load, held, load, of_conversation, of_live_conversation, unconnected};
 pub use live::under_way_to;
 use outlook::Outlook;
 pub use progress::{

@@ -148,3 +148,17 @@ pub async fn park(
 struct Paused {
     request_id: String,
 }
+
+/// The stored numbers that [`take`] would return now.
+///
+/// # Errors
+/// Those of a read.
+pub async fn upcoming(
+    connection: &impl ConnectionTrait,
+    batch: &Batch,
+    limit: u32,
+) -> Result<Vec<String>, StoreError> {
+    let sql = "SELECT to_number FROM batch_number WHERE request_id = ? ORDER BY n LIMIT ?";
+    backend::query(connection, sql, backend::values![batch.request_id.as_str(), i64::from(limit)])
+        .await
+}

@@ -30,6 +30,8 @@ pub struct NewBatch {
     pub node: NodeNumber,
     /// The line number to be shown; absent: chosen when a number is dialled.
     pub from_number: Option<String>,
+    /// The pool that chooses a caller ID for each number.
+    pub from_pool: Option<String>,
     /// Its numbers, each counted once.
     pub total: u32,
     /// Entries that were dropped because they named a number again.
@@ -62,6 +64,7 @@ pub async fn begin(tx: &impl ConnectionTrait, new: &NewBatch) -> Result<(), Stor
         state: Set(BatchState::Loading.as_str().to_owned()),
         node: Set(node_text(new.node)),
         from_number: Set(new.from_number.clone()),
+        from_pool: Set(new.from_pool.clone()),
         total: Set(count(new.total)),
         duplicates: Set(count(new.duplicates)),
         unqueued: Set(count(new.total)),

@@ -29,7 +29,7 @@ use crate::{
 /// What the platform needs across tenants.
 pub mod platform_side {
     pub use super::{
-        feed::{LiveBatch, PARKED, live, park, take},
+        feed::{LiveBatch, PARKED, live, park, take, upcoming},
         load::{unready_of, unready_of_gone},
         results::{Tally, add_up, finish, tally},
     };
@@ -86,6 +86,8 @@ pub struct Batch {
     pub state: BatchState,
     /// The line number to be shown, as [`NewAttempt`](crate::attempts::NewAttempt).
     pub from_number: Option<String>,
+    /// The pool that chooses a caller ID for each number.
+    pub from_pool: Option<String>,
     /// Its numbers, each counted once.
     pub total: u32,
     /// Entries that were dropped because they named a number again.
@@ -108,6 +110,7 @@ impl TryFrom<Model> for Batch {
             account: AccountId::new(row.account),
             application: ApplicationId::new(row.application),
             from_number: row.from_number,
+            from_pool: row.from_pool,
             total: row.total.unsigned_abs(),
             duplicates: row.duplicates.unsigned_abs(),
             unqueued: row.unqueued.unsigned_abs(),

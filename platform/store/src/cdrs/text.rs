@@ -148,6 +148,9 @@ impl Text {
         for (column, value) in filter.of_leg(pick).filter(|given| Some(*given) != driven) {
             self.scanned(&format!(" AND {alias}.{column} || '' = ?"), [value.into()]);
         }
+        if pick == Pick::Dialled && filter.from_number.is_some() && filter.masked_numbers {
+            self.push(&format!(" AND {}", crate::calls::caller_is_visible(alias)), []);
+        }
         if pick == Pick::Dialled && filter.to_number.is_some() && filter.masked_numbers {
             // "click" is found by its key.
             let unmasked = format!(

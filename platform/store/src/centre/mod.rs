@@ -4,5 +4,6 @@ pub mod agents;
 pub mod flow_versions;
 pub mod queue_calls;
 pub mod reports;
+pub mod retention;
 pub mod visits;
 pub mod voicemails;

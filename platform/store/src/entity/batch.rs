@@ -13,6 +13,7 @@ pub(crate) struct Model {
     /// The node that took it in.
     pub(crate) node: String,
     pub(crate) from_number: Option<String>,
+    pub(crate) from_pool: Option<String>,
     /// Numbers without the duplicates.
     pub(crate) total: i32,
     pub(crate) duplicates: i32,

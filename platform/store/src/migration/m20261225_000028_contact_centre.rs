@@ -89,6 +89,7 @@ impl MigrationTrait for Migration {
             .await?;
         for sql in [
             "ALTER TABLE \"call\" ADD COLUMN role VARCHAR(16)",
+            "ALTER TABLE batch ADD COLUMN from_pool TEXT",
             "CREATE INDEX agent_period_open ON agent_period (account, agent) WHERE ended_at IS NULL",
             "INSERT INTO flow_version (account, flow, version, doc, created_at) \
              SELECT account_sid, key, version, doc, updated_at FROM resource WHERE kind = 'flow'",

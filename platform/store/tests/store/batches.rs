@@ -25,6 +25,7 @@ fn id(name: &str) -> RequestId {
 async fn begin(store: &Store, tenant: &str, name: &str, total: u32) {
     let request = NewRequest { kind: RequestKind::Batch, ..request(tenant, name) };
     let new = NewBatch {
+        from_pool: None,
         request_id: id(name),
         account: account(tenant),
         application: ApplicationId::new("app"),

@@ -55,6 +55,7 @@ fn rules() -> Rules {
             rest: None,
         },
         has_key: true,
+        queue: None,
     }
 }
 

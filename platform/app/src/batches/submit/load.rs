@@ -68,6 +68,7 @@ pub(super) async fn run(
         node: app.settings().node.0,
         // One that is not named is chosen when a number is dialled: the account may change its own meanwhile.
         from_number: checked.from.as_ref().map(Number::stored),
+        from_pool: checked.from_pool,
         total: checked.to.total(),
         duplicates: checked.to.duplicates,
         created_at: now,

@@ -11,6 +11,7 @@ pub use discard::{lost as discard_lost, unready as discard_unready};
 pub use room::{BatchPlace, BatchRoom};
 
 use crate::auth::{Granted, SendNotices};
+use crate::compliance::caller_id_pools;
 use crate::config::directory::{Account, Application};
 use crate::notices;
 use crate::notices::submit::validate;
@@ -92,7 +93,12 @@ async fn decide_and_store(
             "expected one text with commas between the numbers, \"13800100001,13900100002\"";
         return Err(bad("to", expected));
     }
-    let checked = examine(app, application, request, place).await?;
+    let pool = caller_id_pools::read_name("from", &request.from, &request.from_pool)?;
+    let from = match pool {
+        Some(pool) => Some(caller_id_pools::check(account, application, "fromPool", &pool)?),
+        None => request.from.text().and_then(|from| number("from", from).ok()),
+    };
+    let checked = examine(app, application, request, from, place).await?;
     let total = checked.to.total();
     room_for(app, account, total).await?;
     let answered = load::Answered { envelope, place: place.clone() };
@@ -109,6 +115,7 @@ async fn examine(
     app: &App,
     application: &Arc<Application>,
     request: NoticeRequest,
+    from: Option<Number>,
     place: &BatchPlace,
 ) -> Result<Checked<Numbers>, AppError> {
     let (app, application, place) = (app.clone(), Arc::clone(application), place.clone());
@@ -116,7 +123,6 @@ async fn examine(
         let _place = place;
         let limit = app.settings().calls.batch_max_numbers;
         let now = app.clock().now();
-        let from = request.from.text().and_then(|from| number("from", from).ok());
         let mut asked: Option<Result<Passed, AppError>> = None;
         let ask = |to: &Number| {
             if asked.as_ref().is_none_or(depends_on_number) {

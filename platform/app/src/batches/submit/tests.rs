@@ -263,6 +263,7 @@ fn half_of_one(world: &World, id: &RequestId) -> (NewRequest, NewBatch) {
         created_at,
     };
     let batch = NewBatch {
+        from_pool: None,
         request_id: id.clone(),
         account,
         application,

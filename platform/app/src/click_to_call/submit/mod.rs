@@ -9,6 +9,7 @@ pub(crate) mod validate;
 pub use request::{Action, ClickRequest};
 
 use crate::auth::{Dial, Granted, Page};
+use crate::compliance::caller_id_pools;
 use crate::requests::idempotency;
 use crate::requests::idempotency::Idempotency;
 use crate::{App, AppError};
@@ -94,18 +95,24 @@ async fn decide_and_store(
     let checked = validate::click(request, application, envelope.page.as_ref())?;
 
     let now = app.clock().now();
+    let pool = ("callerCliPool", checked.caller_pool.as_deref());
+    let pooled =
+        caller_id_pools::requested(app, account, application, pool, &checked.caller).await?;
     let (caller_side, rule) = gate::ask(
         app,
         application,
         ("caller", &checked.caller),
-        ("callerCli", checked.caller_cli.as_ref()),
+        ("callerCli", pooled.as_ref().or(checked.caller_cli.as_ref())),
         now,
     )?;
+    let pool = ("calleeCliPool", checked.callee_pool.as_deref());
+    let pooled =
+        caller_id_pools::requested(app, account, application, pool, &checked.callee).await?;
     let (callee_side, _) = gate::ask(
         app,
         application,
         ("callee", &checked.callee),
-        ("calleeCli", checked.callee_cli.as_ref()),
+        ("calleeCli", pooled.as_ref().or(checked.callee_cli.as_ref())),
         now,
     )?;
     let passed = accept::Passed { caller: caller_side, callee: callee_side, rule };

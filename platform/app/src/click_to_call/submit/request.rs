@@ -39,8 +39,12 @@ pub struct ClickRequest {
     pub callee: FieldText,
     /// `callerCli`
     pub caller_cli: FieldText,
+    /// Additive `callerCliPool`.
+    pub caller_cli_pool: FieldText,
     /// `calleeCli`
     pub callee_cli: FieldText,
+    /// Additive `calleeCliPool`.
+    pub callee_cli_pool: FieldText,
     /// `greetVoice`
     pub greet_voice: FieldText,
     /// `ringbackMode`, also `ringback_mode`, as the document's own remarks spell it.
@@ -95,7 +99,9 @@ impl ClickRequest {
             caller: field("caller"),
             callee: field("callee"),
             caller_cli: field("callerCli"),
+            caller_cli_pool: field("callerCliPool"),
             callee_cli: field("calleeCli"),
+            callee_cli_pool: field("calleeCliPool"),
             greet_voice: field("greetVoice"),
             ringback_mode,
             ringback_voice: field("ringbackVoice"),

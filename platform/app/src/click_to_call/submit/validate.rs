@@ -4,6 +4,7 @@
 use super::request::ClickRequest;
 use crate::AppError;
 use crate::auth::Page;
+use crate::compliance::caller_id_pools::read_name;
 use crate::config::directory::Application;
 use crate::requests::click_spec::VoiceNames;
 use crate::requests::fields::{
@@ -22,7 +23,9 @@ pub(super) struct Checked {
     pub(super) callee: Number,
     pub(super) callee_raw: String,
     pub(super) caller_cli: Option<Number>,
+    pub(super) caller_pool: Option<String>,
     pub(super) callee_cli: Option<Number>,
+    pub(super) callee_pool: Option<String>,
     pub(super) voices: VoiceNames,
     pub(super) ringback: Ringback,
     pub(super) record: Record,
@@ -39,6 +42,7 @@ pub(super) struct Checked {
 pub(crate) struct CheckedAddition {
     pub(crate) callee: Number,
     pub(crate) callee_cli: Option<Number>,
+    pub(crate) callee_pool: Option<String>,
     pub(crate) voices: VoiceNames,
     pub(crate) ringback: Ringback,
     pub(crate) record: Record,
@@ -61,7 +65,9 @@ pub(super) fn click(
         callee: number("callee", callee_raw)?,
         callee_raw: callee_raw.to_owned(),
         caller_cli: line("callerCli", &request.caller_cli)?,
+        caller_pool: read_name("callerCli", &request.caller_cli, &request.caller_cli_pool)?,
         callee_cli: line("calleeCli", &request.callee_cli)?,
+        callee_pool: read_name("calleeCli", &request.callee_cli, &request.callee_cli_pool)?,
         voices: voices(request)?,
         ringback: ringback(optional("ringbackMode", &request.ringback_mode)?).map_err(parameter)?,
         user_data: optional("userData", &request.user_data)?
@@ -92,6 +98,7 @@ pub(crate) fn addition(
     let checked = CheckedAddition {
         callee: number("callee", callee)?,
         callee_cli: line("calleeCli", &request.callee_cli)?,
+        callee_pool: read_name("calleeCli", &request.callee_cli, &request.callee_cli_pool)?,
         voices: voices(request)?,
         ringback: ringback(optional("ringbackMode", &request.ringback_mode)?).map_err(parameter)?,
         record: record(optional("record", &request.record)?).map_err(parameter)?,

@@ -38,13 +38,11 @@ pub(super) fn records(
 
     let shown =
         |leg: &LegRecord| if is_hidden(leg) { masked(&leg.shown) } else { leg.shown.clone() };
-    let from = |leg: &LegRecord| match facts.is_masked
-        && leg.info.as_ref().is_some_and(|info| info.is_inbound)
-    {
-        true => masked(&national(&leg.line)),
-        false => national(&leg.line),
+    let from = |call: &Cdr| match facts.is_masked && call.is_inbound() {
+        true => masked(&national(&call.from_number)),
+        false => national(&call.from_number),
     };
-    let numbers: Vec<_> = facts.legs.iter().map(|leg| (from(leg), shown(leg))).collect();
+    let numbers: Vec<_> = calls.iter().map(from).zip(facts.legs.iter().map(shown)).collect();
     let legs = calls.iter().zip(&numbers).map(|(call, (from, to))| leg_facts(call, from, to));
     let body = CdrFacts {
         account: row.account.as_str(),
@@ -75,7 +73,7 @@ pub(super) fn records(
         body,
         created_at: facts.ended_at(),
     });
-    let result = RequestResult::ClickToCall(Talk {
+    let talk = Some(Talk {
         conversation: row.conversation_id.clone(),
         application: row.application.clone(),
         request: row.request_id.clone(),
@@ -86,5 +84,10 @@ pub(super) fn records(
         recording: recording.map(|recording| recording.id.clone()),
         ended_at: facts.ended_at(),
     });
-    Records { calls, callback, result }
+    Records {
+        calls,
+        callbacks: callback.into_iter().collect(),
+        talk,
+        result: RequestResult::Single,
+    }
 }

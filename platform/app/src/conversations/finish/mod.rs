@@ -31,14 +31,14 @@ const RECORDED_CHARS: usize = 32;
 /// What a program adds to the transaction.
 struct Records {
     calls: Vec<Cdr>,
-    callback: Option<NewDelivery>,
+    callbacks: Vec<NewDelivery>,
+    talk: Option<Talk>,
     result: RequestResult,
 }
 
 /// What the end of a conversation means for its request.
 enum RequestResult {
     Single,
-    ClickToCall(Talk),
     Batch(BatchOutcome),
     Campaign(campaigns::Ended),
 }
@@ -56,12 +56,7 @@ pub async fn finish(
     let request = requests::get(app.store().reader(), &row.account, &row.request_id).await?;
     let request = request.ok_or(StoreError::NotFound("request"))?.accepted;
     let kind = request.kind;
-    let Records { calls, callback, result } = match facts.summary {
-        Summary::Notice { input_key } => notice::records(app, facts, request, input_key).await?,
-        Summary::ClickToCall { ending, hangup_reason } => {
-            click_to_call::records(app, facts, &request, ending, hangup_reason)
-        }
-    };
+    let Records { calls, callbacks, talk, result } = records(app, facts, request).await?;
     // A campaign number that goes back to waiting has had no call.
     let is_call =
         !matches!(&result, RequestResult::Campaign(ended) if ended.result == CallResult::PutBack);
@@ -77,7 +72,7 @@ pub async fn finish(
             ended_at,
             story: Story::pack(&events)?,
         }),
-        deliveries: callback.filter(|_| is_call).into_iter().collect(),
+        deliveries: if is_call { callbacks } else { Vec::new() },
     };
     let (has_callback, traceparent) = (!ending.deliveries.is_empty(), trace_context::current());
     let is_first = app
@@ -100,6 +95,9 @@ pub async fn finish(
                     )
                     .await?;
                 }
+                if let Some(talk) = talk.filter(|_| is_call) {
+                    talks::finish(tx, &row.account, &talk).await?;
+                }
                 result.write(tx, &row, ended_at).await.map(|()| true)
             })
         })
@@ -111,6 +109,35 @@ pub async fn finish(
         }
     }
     Ok(is_first)
+}
+
+async fn records(
+    app: &App,
+    facts: &ConversationFacts,
+    mut request: requests::NewRequest,
+) -> Result<Records, StoreError> {
+    Ok(match facts.summary {
+        Summary::Notice { input_key } => {
+            notice::records(app, facts, &mut request, input_key).await?
+        }
+        // A queue campaign: leg 0 gives the campaign's result, and all legs make the CDR.
+        Summary::ClickToCall { ending, hangup_reason } if request.kind == RequestKind::Campaign => {
+            let Records { mut callbacks, result, .. } =
+                notice::records(app, facts, &mut request, None).await?;
+            // A campaign's own `cdrUrl` is for its results; the CDR goes to the application.
+            request.urls = serde_json::json!({});
+            let Records { calls, callbacks: cdr, talk, .. } =
+                click_to_call::records(app, facts, &request, ending, hangup_reason);
+            callbacks.extend(cdr);
+            for (callback, seq) in callbacks.iter_mut().zip(facts.seq..) {
+                callback.seq = seq;
+            }
+            Records { calls, callbacks, talk, result }
+        }
+        Summary::ClickToCall { ending, hangup_reason } => {
+            click_to_call::records(app, facts, &request, ending, hangup_reason)
+        }
+    })
 }
 
 impl RequestResult {
@@ -126,7 +153,6 @@ impl RequestResult {
                 return batches::note_result(tx, &row.request_id, at, outcome).await;
             }
             Self::Campaign(ended) => return campaigns::note_result(tx, &row.call_id, &ended).await,
-            Self::ClickToCall(talk) => talks::finish(tx, &row.account, &talk).await?,
             Self::Single => {}
         }
         requests::set_state(tx, &row.account, &row.request_id, RequestState::Finished).await

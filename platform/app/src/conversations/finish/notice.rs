@@ -15,7 +15,7 @@ use yunling_store::{RequestKind, StoreError, campaigns};
 pub(super) async fn records(
     app: &App,
     facts: &ConversationFacts,
-    mut request: NewRequest,
+    request: &mut NewRequest,
     input_key: Option<char>,
 ) -> Result<Records, StoreError> {
     let (row, leg) = (&facts.attempt.queued, &facts.legs[0]);
@@ -30,7 +30,7 @@ pub(super) async fn records(
                 {
                     ended.result = CallResult::PutBack;
                 }
-                request.userdata = number.userdata.or(request.userdata);
+                request.userdata = number.userdata.or(request.userdata.take());
             }
             RequestResult::Campaign(ended)
         }
@@ -48,7 +48,8 @@ pub(super) async fn records(
         | RequestKind::Agent
         | RequestKind::Queue => RequestResult::Single,
     };
-    Ok(Records { calls: vec![call], callback: callback(app, facts, &request, input_key), result })
+    let callbacks = callback(app, facts, request, input_key).into_iter().collect();
+    Ok(Records { calls: vec![call], callbacks, talk: None, result })
 }
 
 /// Whether the call was refused only because its caller ID was removed, and its campaign has another.

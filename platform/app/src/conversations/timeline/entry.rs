@@ -66,7 +66,9 @@ impl Entry {
             fields.remove("kind");
         }
         // Whoever is called alone is not named.
-        let only = (kind != RequestKind::Click && event.body.is_of_leg()).then_some(0);
+        let only =
+            (kind != RequestKind::Click && !kind.is_contact_centre() && event.body.is_of_leg())
+                .then_some(0);
         Self {
             seq: event.seq,
             at: event.at,

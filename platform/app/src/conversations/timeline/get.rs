@@ -6,17 +6,19 @@ use super::find::{find, unknown};
 use super::leg::Leg;
 use super::story::read as read_story;
 use crate::auth::{Granted, ReadCalls};
+use crate::cdrs::compose::answered;
 use crate::compliance::number_privacy;
 use crate::requests::click_spec::ClickSpec;
 use crate::{App, AppError};
 use yunling_domain::words::Words;
 use yunling_domain::{ApplicationId, ConversationId, Micros, RequestId};
 use yunling_store::attempts::{self, Attempt};
+use yunling_store::calls::Cdr;
 use yunling_store::deliveries::Delivery;
 use yunling_store::deliveries::platform_side::DeliveryAttempt;
 use yunling_store::recordings::Recording;
 use yunling_store::requests::{self, NewRequest};
-use yunling_store::{RequestKind, StoreError, clicks};
+use yunling_store::{RequestKind, StoreError};
 
 /// A conversation's timeline.
 #[derive(Debug, Clone)]
@@ -75,19 +77,15 @@ pub async fn get(app: &App, caller: &Granted<ReadCalls>, id: &str) -> Result<Tim
         }
         false => aftermath.records.iter().map(Leg::of_record).collect(),
     };
-    let (from, mut to) = parties(&request, &legs);
-    let click = match kind {
-        RequestKind::Click => clicks::get(reader, account, &conversation).await?,
-        _ => None,
-    };
-    if let Some(click) = click.filter(|click| click.masked && !number_privacy::sees_all(caller)) {
-        legs.iter_mut().for_each(|leg| leg.mask(&click));
+    let masked =
+        number_privacy::of_conversations(app, caller, [conversation.clone()].into()).await?;
+    let (from, to) = parties(&request, &legs, !masked.is_empty());
+    if let Some(click) = masked.first() {
+        legs.iter_mut().for_each(|leg| leg.mask(kind, click));
         number_privacy::of_events(&mut story.events);
-        to = number_privacy::hidden(&to);
     }
     let is_over = !aftermath.records.is_empty();
-    // A click is about its callee; where nobody got so far, about its caller.
-    let subject = legs.iter().find(|leg| leg.party == "callee").or(legs.first());
+    let (is_answered, why) = outcome(&legs, &aftermath.records);
     let mut entries: Vec<Entry> =
         story.events.iter().map(|event| Entry::of_event(kind, event)).collect();
     entries.extend(aftermath.entries());
@@ -103,9 +101,8 @@ pub async fn get(app: &App, caller: &Granted<ReadCalls>, id: &str) -> Result<Tim
         user_data: request.userdata,
         started_at: story.events.first().map_or(request.created_at, |event| event.at),
         ended_at: legs.iter().filter_map(|leg| leg.ended_at).max().filter(|_| is_over),
-        is_answered: is_over
-            .then(|| subject.is_some_and(|leg| leg.party == "callee" && leg.answered_at.is_some())),
-        why: subject.and_then(|leg| leg.why.clone()),
+        is_answered: is_over.then_some(is_answered),
+        why,
         entries,
         legs,
         recordings: aftermath.recordings,
@@ -135,8 +132,45 @@ async fn look(
     Ok(request.map(|request| (About { request, rows }, aftermath)))
 }
 
-/// Who calls whom, as they are stored.
-pub(super) fn parties(request: &NewRequest, legs: &[Leg]) -> (Option<String>, String) {
+/// Whether the conversation succeeded, and if not, why.
+fn outcome(legs: &[Leg], records: &[Cdr]) -> (bool, Option<Words>) {
+    let first = records.first().filter(|first| first.role.is_some());
+    let Some(bye_type) = first.and_then(|first| first.bye_type) else {
+        // A click is about its callee; where nobody got so far, about its caller.
+        let subject = legs.iter().find(|leg| leg.party == "callee").or(legs.first());
+        let is_answered =
+            subject.is_some_and(|leg| leg.party == "callee" && leg.answered_at.is_some());
+        return (is_answered, subject.and_then(|leg| leg.why.clone()));
+    };
+    // A contact-centre call succeeds when it is bridged, whichever phones rang before.
+    if answered(bye_type) {
+        return (true, None);
+    }
+    let customer = legs.iter().find(|leg| leg.role.as_deref() == Some("customer"));
+    let why = customer.or(legs.first()).and_then(|leg| leg.why.clone());
+    let unbridged =
+        || Words::new("通话在接通坐席前结束", "the call ended before an agent was connected");
+    (false, Some(why.unwrap_or_else(unbridged)))
+}
+
+/// Who calls whom, with the customer's number hidden if `is_masked`.
+pub(super) fn parties(
+    request: &NewRequest,
+    legs: &[Leg],
+    is_masked: bool,
+) -> (Option<String>, String) {
+    let (from, to) = stored_parties(request, legs);
+    match request.kind {
+        _ if !is_masked => (from, to),
+        RequestKind::Inbound => (from.as_deref().map(number_privacy::hidden), to),
+        _ => (from, number_privacy::hidden(&to)),
+    }
+}
+
+fn stored_parties(request: &NewRequest, legs: &[Leg]) -> (Option<String>, String) {
+    if request.kind == RequestKind::Agent {
+        return (request.from_number.clone(), request.to_raw.clone());
+    }
     if request.kind == RequestKind::Click
         && let Ok(spec) = serde_json::from_value::<ClickSpec>(request.spec.clone())
     {

@@ -18,6 +18,12 @@ pub struct Leg {
     pub call: CallId,
     /// `caller`, `callee` or `third_party`.
     pub party: &'static str,
+    /// In a contact-centre call: `customer`, `handler`, `offered` or `supervisor`.
+    pub role: Option<String>,
+    /// The agent's number.
+    pub agent: Option<String>,
+    /// The queue that it came through.
+    pub queue: Option<String>,
     /// The number called, as it is stored, or masked.
     pub number: String,
     /// The line number shown, as it is stored.
@@ -66,12 +72,15 @@ impl Leg {
             hangup_reason: record.hangup_reason.as_deref(),
             sip_code: record.sip_code,
             rule: record.rule.as_deref(),
-            was_dialled: record.trunk.is_some(),
+            was_dialled: record.was_dialled(),
         };
         Self {
             seq: record.leg,
             call: record.call_id.clone(),
-            party: party(record.kind, record.leg),
+            party: party(record.kind, record.leg, record.role.as_deref()),
+            role: record.role.clone(),
+            agent: record.agent.clone(),
+            queue: record.queue.clone(),
             number: record.to_number.clone(),
             line: Some(record.from_number.clone()).filter(|line| !line.is_empty()),
             trunk: record.trunk.clone(),
@@ -89,10 +98,15 @@ impl Leg {
 
     pub(super) fn of_attempt(kind: RequestKind, seq: u16, attempt: &Attempt) -> Self {
         let queued = &attempt.queued;
+        let info = queued.info.as_ref();
+        let role = info.map(|info| info.role.name());
         Self {
             seq,
             call: queued.call_id.clone(),
-            party: party(kind, seq),
+            party: party(kind, seq, role),
+            role: role.map(str::to_owned),
+            agent: info.and_then(|info| info.agent.as_deref()).map(str::to_owned),
+            queue: info.and_then(|info| info.queue.as_deref()).map(str::to_owned),
             number: queued.to_number.clone(),
             line: queued.from_number.clone(),
             trunk: attempt.trunk.clone(),
@@ -108,8 +122,11 @@ impl Leg {
         }
     }
 
-    /// Hides what a masked click shows of those who were called.
-    pub(super) fn mask(&mut self, click: &Click) {
+    /// Hides the called numbers of a masked conversation, and an inbound caller.
+    pub(super) fn mask(&mut self, kind: RequestKind, click: &Click) {
+        if kind == RequestKind::Inbound && self.seq == 0 {
+            self.line = self.line.as_deref().map(number_privacy::hidden);
+        }
         if self.call != click.caller_call {
             self.number = number_privacy::hidden(&self.number);
         }
@@ -129,10 +146,11 @@ pub(crate) fn state(attempt: &Attempt) -> &'static str {
 }
 
 /// Whose leg it is. Whoever gets a notice is called by us.
-const fn party(kind: RequestKind, seq: u16) -> &'static str {
+fn party(kind: RequestKind, seq: u16, role: Option<&str>) -> &'static str {
     match (kind, seq) {
-        (RequestKind::Click, 0) => "caller",
-        (RequestKind::Click, 2..) => "third_party",
+        (RequestKind::Click | RequestKind::Inbound | RequestKind::Agent, 0) => "caller",
+        (RequestKind::Click | RequestKind::Agent, 2..) => "third_party",
+        _ if role == Some("supervisor") => "third_party",
         _ => "callee",
     }
 }

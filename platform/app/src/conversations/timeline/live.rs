@@ -11,9 +11,6 @@ use yunling_store::RequestKind;
 use yunling_store::attempts::{self, Attempt};
 use yunling_store::requests::{self, Request};
 
-/// Legs that are read for each conversation that is asked for: a click has two, seldom more.
-const LEGS_EACH: u64 = 3;
-
 /// A conversation that is under way.
 #[derive(Debug, Clone, PartialEq)]
 pub struct LiveConversation {
@@ -46,7 +43,7 @@ pub async fn live(
     limit: u32,
 ) -> Result<Vec<LiveConversation>, AppError> {
     let (reader, account) = (app.store().reader(), caller.account());
-    let rows = attempts::held(reader, account, u64::from(limit) * LEGS_EACH).await?;
+    let rows = attempts::held(reader, account, u64::from(limit)).await?;
     let asked: BTreeSet<RequestId> = rows.iter().map(|row| row.queued.request_id.clone()).collect();
     let asked: Vec<RequestId> = asked.into_iter().collect();
     let found = requests::these(reader, account, &asked).await?;
@@ -84,13 +81,13 @@ fn summary(
     let request = &request.accepted;
     let legs: Vec<Leg> =
         rows.iter().zip(0..).map(|(row, seq)| Leg::of_attempt(request.kind, seq, row)).collect();
-    let (from, to) = parties(request, &legs);
+    let (from, to) = parties(request, &legs, is_masked);
     LiveConversation {
         conversation,
         kind: request.kind,
         application: request.application.clone(),
         from,
-        to: if is_masked { number_privacy::hidden(&to) } else { to },
+        to,
         state: furthest(&legs),
         started_at: rows
             .iter()

@@ -10,6 +10,7 @@ pub use request::NoticeRequest;
 pub(crate) use single::Single;
 
 use crate::auth::{Granted, SendNotices};
+use crate::compliance::caller_id_pools;
 use crate::config::directory::{Account, Application};
 use crate::requests;
 use crate::requests::capacity::Taking;
@@ -122,8 +123,11 @@ async fn decide_and_store(
     let callee =
         compliance::callee_caps::gather(app, account, single.kind(), &checked.to.number, now)
             .await?;
+    let pool = ("fromPool", checked.from_pool.as_deref());
+    let pooled =
+        caller_id_pools::requested(app, account, application, pool, &checked.to.number).await?;
     let to = (&checked.to.number, callee);
-    let passed = ask_gate(app, application, to, checked.from.as_ref(), now)?;
+    let passed = ask_gate(app, application, to, pooled.as_ref().or(checked.from.as_ref()), now)?;
     let taking = match envelope.idempotency {
         Some(_) => Taking::WhenUsed,
         None => Taking::AtOnce,

@@ -13,6 +13,8 @@ pub struct NoticeRequest {
     pub to: FieldText,
     /// `from`
     pub from: FieldText,
+    /// Additive `fromPool`: a caller-ID pool, instead of `from`.
+    pub from_pool: FieldText,
     /// `contents`: a list of objects; absent where `null` or `""`. A text that holds such a list is
     /// taken too.
     pub contents: Option<Value>,
@@ -50,6 +52,7 @@ impl NoticeRequest {
             appid: field("appid"),
             to: field("to"),
             from: field("from"),
+            from_pool: field("fromPool"),
             contents: fields
                 .get("contents")
                 .filter(|value| !value.is_null() && value.as_str() != Some(""))

@@ -4,6 +4,7 @@
 
 use super::request::NoticeRequest;
 use crate::AppError;
+use crate::compliance::caller_id_pools;
 use crate::config::directory::Application;
 use crate::requests::fields::{
     FieldText, bad, media_is_there, missing, number, optional, parameter, required, url,
@@ -20,6 +21,7 @@ use yunling_domain::{Lang, Number};
 pub(crate) struct Checked<T> {
     pub(crate) to: T,
     pub(crate) from: Option<Number>,
+    pub(crate) from_pool: Option<String>,
     pub(crate) spec: NoticeSpec,
     pub(crate) userdata: Option<String>,
     pub(crate) cdr_url: Option<String>,
@@ -64,6 +66,7 @@ pub(crate) fn check<T>(
     let checked = Checked {
         to,
         from,
+        from_pool: caller_id_pools::read_name("from", &request.from, &request.from_pool)?,
         userdata: userdata.map(str::to_owned),
         cdr_url: url("cdrUrl", &request.cdr_url)?,
         status_url: url("statusUrl", &request.status_url)?,

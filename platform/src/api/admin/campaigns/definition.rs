@@ -19,7 +19,13 @@ pub(super) struct NewCampaign {
     appid: String,
     /// What is said, as of a notice; `{name}` in a `content` stands for the column `name` of the
     /// list.
+    /// Required unless `queue` is set.
+    #[oai(default)]
     contents: Vec<CampaignContent>,
+    /// Connects customers who answer to this queue, dialling one customer per free agent. `contents` is
+    /// then an optional greeting, played once.
+    #[oai(skip_serializing_if_is_none)]
+    queue: Option<String>,
     /// The language of contents that name none: `zh` or `en`.
     #[oai(skip_serializing_if_is_none)]
     lang: Option<String>,
@@ -223,6 +229,7 @@ impl NewCampaign {
             name: self.name,
             appid: self.appid,
             contents: self.contents.into_iter().map(CampaignContent::text).collect(),
+            queue: self.queue,
             lang: self.lang,
             times: self.times,
             finishkey: self.finishkey,
@@ -280,6 +287,7 @@ impl NewCampaign {
             name: campaign.name.clone(),
             appid: campaign.application.to_string(),
             contents: items.collect(),
+            queue: rules.queue.as_deref().map(str::to_owned),
             lang: None,
             times: Some(contents.times),
             finishkey: contents.finish_key.map(|key| key.to_string()),

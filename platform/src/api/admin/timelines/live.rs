@@ -17,10 +17,10 @@ pub(super) struct LiveConversations {
 #[oai(rename_all = "camelCase")]
 pub(super) struct LiveConversation {
     conversation_id: String,
-    /// `notice`, `captcha`, `batch`, `campaign` or `click`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     kind: String,
     application_sid: String,
-    /// Of a click the caller, else the line number shown.
+    /// The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
     #[oai(skip_serializing_if_is_none)]
     from: Option<String>,
     /// Of a click the callee, else whoever is called.

@@ -31,7 +31,7 @@ pub(super) struct ConversationTimeline {
 #[oai(rename_all = "camelCase")]
 struct TimelineHead {
     id: String,
-    /// `notice`, `captcha`, `batch`, `campaign` or `click`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     kind: String,
     /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
     state: String,
@@ -41,7 +41,7 @@ struct TimelineHead {
     ended_at: Option<String>,
     request_id: String,
     application_sid: String,
-    /// Of a click the caller, else the line number shown.
+    /// The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
     #[oai(skip_serializing_if_is_none)]
     from: Option<String>,
     /// Of a click the callee, else whoever is called.
@@ -87,8 +87,18 @@ struct TimelineLeg {
     call_id: String,
     /// `caller`, `callee` or `third_party`.
     party: String,
+    /// In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
+    /// (only rung or consulted) or `supervisor`.
+    #[oai(skip_serializing_if_is_none)]
+    role: Option<String>,
+    /// The agent on this leg.
+    #[oai(skip_serializing_if_is_none)]
+    agent_no: Option<String>,
+    /// The queue that the call came through.
+    #[oai(skip_serializing_if_is_none)]
+    queue: Option<String>,
     number: String,
-    /// The line number shown to it.
+    /// The caller ID shown; on an incoming leg, the caller's number.
     #[oai(skip_serializing_if_is_none)]
     line: Option<String>,
     /// The one that it was last dialled on.
@@ -182,6 +192,9 @@ impl From<Leg> for TimelineLeg {
             leg: leg.seq,
             call_id: leg.call.to_string(),
             party: leg.party.to_owned(),
+            role: leg.role,
+            agent_no: leg.agent,
+            queue: leg.queue,
             number: leg.number,
             line: leg.line,
             trunk: leg.trunk,

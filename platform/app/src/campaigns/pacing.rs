@@ -1,0 +1,32 @@
+//! Paces a queue campaign: one customer per free agent.
+
+use yunling_domain::centre::acd::QueueView;
+use yunling_store::campaigns::Campaign;
+use yunling_store::campaigns::platform_side::live;
+use yunling_store::{ConnectionTrait, StoreError, attempts};
+
+use crate::App;
+
+/// How many more customers the campaign may dial now. Unlimited if it has no queue.
+pub(super) async fn room(
+    app: &App,
+    connection: &impl ConnectionTrait,
+    campaign: &Campaign,
+) -> Result<usize, StoreError> {
+    let Some(queue) = &campaign.rules.queue else { return Ok(usize::MAX) };
+    let spare_agents = || {
+        let views: Vec<QueueView> =
+            app.centre().map(|centre| centre.queues(&campaign.account)).unwrap_or_default();
+        let view = views.iter().find(|view| view.queue.name == *queue && view.is_open);
+        view.map_or(0, |view| view.free.saturating_sub(view.waiting))
+    };
+    if spare_agents() == 0 {
+        return Ok(0);
+    }
+    let mut sharing = live(connection, Some(&campaign.account)).await?;
+    sharing.retain(|other| other.rules.queue == campaign.rules.queue);
+    let mut unconnected = attempts::unconnected(connection, &campaign.account).await?;
+    unconnected.retain(|request| sharing.iter().any(|other| other.id == *request));
+    // Agents are read last: a customer connected meanwhile is counted twice, never missed.
+    Ok(spare_agents().saturating_sub(unconnected.len()))
+}

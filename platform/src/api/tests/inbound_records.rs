@@ -1,0 +1,216 @@
+//! The records of an inbound call: search, timeline, counts, masking and retention.
+
+use poem::http::{Method, StatusCode};
+use serde_json::{Value, json};
+use yunling_app::conversations;
+use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
+use yunling_domain::centre::PhoneType;
+use yunling_domain::centre::acd::Activity;
+use yunling_domain::conversation::centre::{LegInfo, LegRole, Visit};
+use yunling_domain::conversation::{ByeType, EndedBy, Ending, Party, Summary};
+use yunling_domain::{
+    AccountId, ApplicationId, CallId, ConversationId, Fault, Micros, RecordingId, RequestId,
+};
+use yunling_store::attempts::{self, AttemptLane, NewAttempt};
+use yunling_store::centre::voicemails::{self, NewVoicemail};
+use yunling_store::centre::{agents, retention, visits};
+use yunling_store::clicks::{self, Click};
+use yunling_store::requests::{self, NewRequest};
+use yunling_store::{Lane, RequestKind, StoreError, TimeRange, call_counts};
+
+use super::ctc;
+use super::world::{ACCOUNT, APPID, World, basic};
+
+const CALLER: &str = "13912345678";
+
+/// The caller, three agents who were only rung, and agent 1004, who answered.
+fn leg(n: u16, at: Micros) -> NewAttempt {
+    let (to, info) = match n {
+        0 => ("+861080001001".to_owned(), LegInfo::customer(true)),
+        _ => {
+            let role = if n == 4 { LegRole::Handler } else { LegRole::Offered };
+            let agent = Some(format!("100{n}").into());
+            (
+                format!("100{n}"),
+                LegInfo { role, agent, endpoint: PhoneType::Sip, ..LegInfo::customer(false) },
+            )
+        }
+    };
+    NewAttempt {
+        call_id: CallId::new(format!("CA{n}")),
+        conversation_id: ConversationId::new("CV1"),
+        request_id: RequestId::new("RQ1"),
+        account: AccountId::new(ACCOUNT),
+        application: ApplicationId::new(APPID),
+        lane: AttemptLane::Talk,
+        to_number: to.clone(),
+        to_shown: to,
+        from_number: (n == 0).then(|| format!("+86{CALLER}")),
+        due_at: at,
+        deadline_at: at,
+        rule: None,
+        created_at: at,
+        info: Some(LegInfo { queue: Some("sales".into()), ..info }),
+    }
+}
+
+async fn call_in(world: &World) {
+    let (at, node) = (world.app.clock().now(), world.app.settings().node.0);
+    let first = leg(0, at);
+    let request = NewRequest {
+        id: first.request_id.clone(),
+        account: first.account.clone(),
+        application: first.application.clone(),
+        kind: RequestKind::Inbound,
+        spec: json!({ "masked": true }),
+        to_raw: first.to_number,
+        userdata: None,
+        urls: json!({}),
+        from_number: first.from_number,
+        api_version: String::new(),
+        created_at: at,
+    };
+    let click = Click {
+        conversation: first.conversation_id,
+        account: first.account,
+        application: first.application,
+        request: first.request_id,
+        caller_call: first.call_id,
+        subject: None,
+        masked: true,
+        created_at: at,
+    };
+    let written = world.app.store().writer().write(Lane::Live, move |tx| {
+        Box::pin(async move {
+            requests::insert(tx, &request).await?;
+            for n in 0..5 {
+                attempts::insert_started(tx, &leg(n, at), (node, at), None, None).await?;
+            }
+            clicks::insert(tx, &click).await
+        })
+    });
+    written.await.unwrap();
+}
+
+async fn hang_up(world: &World) {
+    let first = world.attempt("CA0").await;
+    let at = first.queued.created_at;
+    let legs = (0..5).map(|n| LegRecord {
+        answered_at: matches!(n, 0 | 4).then_some(at),
+        ..LegRecord::undialled(&leg(n, at), Party(n), at, Fault::Nobody)
+    });
+    let ending = Ending { bye_type: ByeType::CallerHungUp, by: EndedBy::Caller };
+    let summary = Summary::ClickToCall { ending, hangup_reason: "remote_bye" };
+    let facts = ConversationFacts {
+        is_masked: true,
+        ..ConversationFacts::new(first, summary, legs.collect())
+    };
+    assert!(conversations::finish(&world.app, &facts, &[]).await.unwrap());
+}
+
+#[tokio::test]
+async fn a_masked_caller_is_shown_and_found_only_with_the_scope() {
+    let world = World::open().await;
+    let reader = basic(ACCOUNT, &world.key(&["calls:read"]).await.1);
+    let check = async |path: &str| {
+        let text = world.ask(Method::GET, path, &reader, Value::Null).await.text;
+        assert!(text.contains("139****5678") && !text.contains(CALLER), "{path}: {text}");
+        assert!(world.read(path).await.text.contains(CALLER), "{path}");
+    };
+    let request = format!("/Accounts/{ACCOUNT}/VoiceNotices/RQ1");
+    let always = ["/api/v1/calls/CA0", "/api/v1/conversations/CV1/timeline", &request];
+    call_in(&world).await;
+    for path in always.into_iter().chain(["/api/v1/live-conversations?limit=1"]) {
+        check(path).await;
+    }
+    hang_up(&world).await;
+    for path in always.into_iter().chain(["/api/v1/calls", "/api/v1/cdrs", "/api/v1/cdrs/CV1"]) {
+        check(path).await;
+    }
+    for list in ["calls", "cdrs"] {
+        let path = format!("/api/v1/{list}?from={CALLER}");
+        assert_eq!(world.ask(Method::GET, &path, &reader, Value::Null).await.body[list], json!([]));
+        assert_eq!(world.read(&path).await.body[list].as_array().unwrap().len(), 1, "{path}");
+    }
+    let sip = world.ask(Method::GET, "/api/v1/conversations/CV1/sip", &reader, Value::Null).await;
+    assert_eq!(sip.body["code"], "scope_missing");
+}
+
+#[tokio::test]
+async fn a_call_that_rang_several_agents_is_one_answered_call() {
+    let world = World::open().await;
+    call_in(&world).await;
+    hang_up(&world).await;
+    for (query, records, legs) in [
+        ("callType=inbound", 1, 5),
+        ("callType=agent", 0, 0),
+        ("queue=sales", 1, 5),
+        ("agent=1004", 1, 1),
+    ] {
+        for (list, count) in [("cdrs", records), ("calls", legs)] {
+            let got = world.read(&format!("/api/v1/{list}?{query}")).await;
+            assert_eq!(got.body[list].as_array().map(Vec::len), Some(count), "{list}?{query}");
+        }
+    }
+    let timeline = world.read("/api/v1/conversations/CV1/timeline").await.body;
+    assert_eq!(timeline["conversation"]["result"], "answered");
+    assert_eq!(timeline["legs"][0]["party"], "caller");
+    assert_eq!(
+        ["role", "agentNo", "queue"].map(|name| &timeline["legs"][4][name]),
+        ["handler", "1004", "sales"]
+    );
+
+    let (reader, account) = (world.app.store().reader(), AccountId::new(ACCOUNT));
+    let counts = call_counts::list(reader, &account, TimeRange::default()).await.unwrap();
+    assert_eq!((counts[0].calls, counts[0].answered), (1, 1));
+    let overview = world.read("/api/v1/overview").await;
+    assert_eq!((overview.status, overview.text.contains("CV1")), (StatusCode::OK, false));
+
+    assert_eq!(world.read(&ctc::path()).await.body["conversations"], json!([]));
+    let got = world.read(&format!("{}/CV1", ctc::path())).await;
+    assert!(got.text.contains("has no conversation"), "{}", got.text);
+}
+
+#[tokio::test]
+async fn retention_takes_old_history_and_keeps_the_current_agent_state() {
+    let world = World::open().await;
+    let purged = world.app.store().writer().write(Lane::Live, |tx| {
+        Box::pin(async move {
+            let (account, conversation) = (AccountId::new(ACCOUNT), ConversationId::new("CV1"));
+            let visit = Visit {
+                number: 0,
+                queue: "sales".into(),
+                entered_at: Micros(5),
+                exit: None,
+                wait_ms: 0,
+                within_s: 20,
+                agent: None,
+                talk_ms: 0,
+                hold_ms: 0,
+            };
+            visits::put(tx, &account, &conversation, &visit).await?;
+            let voicemail = NewVoicemail {
+                conversation,
+                caller: CALLER.into(),
+                called: "01080001001".into(),
+                flow: "main".into(),
+                step: "message".into(),
+                is_masked: false,
+            };
+            voicemails::insert(tx, &account, &RecordingId::new("RE1"), voicemail, Micros(5))
+                .await?;
+            for at in [1, 5] {
+                agents::start_period(tx, &account, "1001", Activity::Talking, None, Micros(at))
+                    .await?;
+            }
+            let mut purged = Vec::new();
+            for (account, before) in [("other", 6), (ACCOUNT, 5), (ACCOUNT, 6), (ACCOUNT, 6)] {
+                purged.push(
+                    retention::purge(tx, &AccountId::new(account), Micros(before), 10).await?,
+                );
+            }
+            Ok::<_, StoreError>((purged, agents::current(tx, &account, Micros(0)).await?.len()))
+        })
+    });
+    assert_eq!(purged.await.unwrap(), (vec![0, 0, 3, 0], 1));
+}
