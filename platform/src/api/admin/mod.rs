@@ -67,7 +67,7 @@ pub(super) fn operations() -> impl OpenApi {
         secrets::SecretsApi,
         (audit::AuditApi, requests::RequestsApi),
         (media::MediaApi, flows::FlowsApi, voicemails::VoicemailsApi, reports::ReportsApi),
-        (media::MediaApi, agents::AgentsApi, agents::queue_calls::QueueCallsApi),
+        (agents::AgentsApi, agents::queue_calls::QueueCallsApi),
         (system::SystemApi, jobs::JobsApi),
         (sessions::SessionsApi, me::MeApi, my_secrets::MySecretsApi, oidc::OidcApi::default()),
         (users::UsersApi, invitations::InvitationsApi, password_resets::PasswordResetsApi),

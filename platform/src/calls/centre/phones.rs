@@ -159,10 +159,9 @@ pub(super) async fn restore(context: &CallContext, account: &AccountId) -> Resul
         let mut bindings: Vec<Binding> = serde_json::from_value(bindings).unwrap_or_default();
         bindings.retain_mut(|binding| {
             binding.expires_s = binding.expires_s.saturating_sub(age_s);
-            binding.expires_s > 0 && binding.transport == "udp"
+            binding.expires_s > 0
         });
         if !bindings.is_empty() {
-            context.hub.with(account, |state, _| state.acd.set_sip_registered(&agent, true));
             context.engine.restore_bindings(
                 PhoneId { account: account.as_str().into(), user: agent.into() },
                 bindings,
