@@ -120,7 +120,7 @@ accounts:
     #     rest: { below_percent: 10, over_calls: 50, rest_min: 120 }   # left alone when hardly anybody answers
 
     # The contact centre. All of it is checked when it is applied: names that lead nowhere, steps that
-    # nobody comes to, rounds without an end. docs/RESOURCES.md has every field.
+    # nobody comes to, rounds without an end. See docs/INBOUND.md.
     #
     # Numbers under which the account is called, and where their calls go: flow, queue, agent or number.
     # inbound_numbers:

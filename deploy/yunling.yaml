@@ -90,6 +90,16 @@ rtp:
   # for gone and hung up, seconds.
   silence_s: 30
 
+# Agents' phones (docs/AGENTS.md).
+phones:
+  # Challenge SIP phones with SHA-256 instead of MD5. Many phones support only MD5.
+  digest_sha256: false
+  # The address that browsers send audio to. Default: the one written into SDP.
+  # webrtc_address: "203.0.113.10"
+  # STUN and TURN servers for browsers. Signed-in agents receive the credential. Default: none.
+  # ice_servers:
+  #   - { urls: ["turn:turn.example.com:3478"], username: agents, credential: "change-me" }
+
 callbacks:
   # Callback addresses are checked when the connection is made; private, loopback and link-local
   # ones are refused. These ranges are allowed all the same. Default: none.
