@@ -301,3 +301,27 @@ impl Connection {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use yunling_fuzz::{Limits, Target};
+
+    use super::*;
+
+    #[test]
+    fn any_frame_is_read_or_refused() {
+        let target = Target {
+            name: "cti_frames",
+            run_by: "test -p yunling --lib cti",
+            seeds: vec![br#"{"id":1,"op":"login","params":{"phoneType":3}}"#.to_vec()],
+            words: &["null", "[[", "{}", "1e400", "\\ud800"],
+            longest: 2 * MAX_REQUEST_BYTES,
+            limits: Limits { cpu_ms: 500, fixed_bytes: 1 << 20, bytes_per_byte: 512 },
+        };
+        target.run(|input| {
+            let (id, request) = parse(input);
+            assert!(id.is_number() || (id.is_null() && request.is_err()));
+            request.map(|(_, params)| params.len()).map_err(|error| error.code.number)
+        });
+    }
+}

@@ -28,7 +28,7 @@ pub(super) struct AgentState {
     pub(super) calls_today: u32,
     /// A queue may choose the agent before this, but rings only from then.
     pub(super) ring_from: Micros,
-    is_talking: bool,
+    pub(super) is_talking: bool,
     wrap_up: Option<WrapUp>,
     missed: u32,
     skip_until: Option<Micros>,

@@ -24,6 +24,8 @@ pub enum Request {
     Occupy(Name),
     /// The agent is now talking.
     Bridged(Name),
+    /// A supervisor has joined. It does not count as one of their calls.
+    Listening(Name),
     Release(Name, Release),
     /// The conversation is over. Frees everything that it still holds.
     Ended,

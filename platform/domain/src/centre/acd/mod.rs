@@ -182,6 +182,9 @@ impl Acd {
                 agent.finish_wrap_up(now, effects);
                 agent.occupy(id, now, effects);
             })?,
+            Request::Listening(number) => {
+                self.with_agent(&number, |agent, _| agent.is_talking |= agent.calls.contains(id))?
+            }
             Request::Bridged(number) => self.with_agent(&number, |agent, effects| {
                 if agent.calls.contains(id) {
                     agent.bridged(now, effects);

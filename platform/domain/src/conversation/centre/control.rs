@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::members::{Member, Part};
 use super::{AgentEvent, Centre, Command, Effect, LegInfo, LegRole, Target};
 use crate::centre::acd::Assignment;
+use crate::centre::acd::{Release, Request};
 use crate::centre::operation::{CallControl, Refused, Supervision};
 use crate::centre::{Destination, Name, PhoneType};
 use crate::conversation::core::Core;
@@ -49,8 +50,13 @@ impl Centre {
         }
     }
 
-    pub(super) fn on_reserved(&mut self, assignment: Option<Assignment>, core: &mut Core) {
+    pub(super) fn on_reserved(&mut self, mut assignment: Option<Assignment>, core: &mut Core) {
         let Some(part) = self.reserving.take() else { return };
+        if let Some(Assignment { agent, .. }) =
+            assignment.take_if(|one| !one.agent.works_for(&self.application))
+        {
+            core.put(Effect::Acd(Request::Release(Arc::clone(&agent.number), Release::Withdrawn)));
+        }
         if std::mem::take(&mut self.owes_reply) {
             core.put(Effect::Reply(
                 assignment.as_ref().map(drop).ok_or(Refused::TargetUnavailable),

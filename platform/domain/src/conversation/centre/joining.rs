@@ -185,7 +185,11 @@ impl Centre {
             (LegEvent::Answered, Part::Transfer) => self.complete_transfer(party, core),
             (LegEvent::Answered, Part::Consulted { .. }) => self.answered(party, core),
             (LegEvent::Answered, Part::Supervisor { .. }) => {
-                member.notify_supervisor("connected", core)
+                member.notify_supervisor("connected", core);
+                member
+                    .agent()
+                    .into_iter()
+                    .for_each(|agent| core.put(Effect::Acd(Request::Listening(agent))));
             }
             _ => {}
         }

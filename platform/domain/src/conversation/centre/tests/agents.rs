@@ -59,7 +59,9 @@ fn wrap_up_without_a_queue_is_the_agents_longest() {
 #[test]
 fn an_agent_serves_only_their_applications() {
     let agents = json!({"a": {"applications": ["other"]}, "b": {"applications": ["app"]}});
-    Rig::queue(json!({}), agents).call("q").call("q").rings("b:0");
+    let mut rig = Rig::queue(json!({}), agents);
+    rig.call("q").call("q").rings("b:0").answer("b");
+    assert_eq!(rig.try_op("b", "transfer agentNo=a"), Err(Refused::TargetUnavailable));
 }
 
 #[test]
