@@ -26,9 +26,11 @@ pub(crate) const BATCH: usize = 64;
 const BUFFER: usize = 32 << 20;
 /// How long to wait for packets before looking for orders.
 const LOOK: Duration = Duration::from_millis(50);
+/// The simulated carrier's tick.
+const POLL: Duration = Duration::from_millis(5);
 
 /// Arguments of `callee`. Standard input: `reset` begins a measurement, `forget` forgets all,
-/// `report` prints the figures since then, `echo on`, `echo off`.
+/// `report` prints the figures since then, `echo on`, `echo off`; `poll` reads on a timer.
 #[derive(clap::Args)]
 pub(crate) struct Callee {
     /// Where to listen
@@ -61,7 +63,7 @@ pub(crate) fn widen(socket: &UdpSocket) -> Result<()> {
 fn listen(socket: &UdpSocket) -> Result<()> {
     let orders = told::lines();
     let mut spacing = Spacing::new();
-    let mut echo = true;
+    let (mut echo, mut polls) = (true, false);
     let mut buffers = vec![[0; 2_048]; BATCH];
     let mut incoming = MultiHeaders::<SockaddrIn>::preallocate(BATCH, Some(cmsg_space!(TimeSpec)));
     let mut lengths = [0; BATCH];
@@ -72,6 +74,7 @@ fn listen(socket: &UdpSocket) -> Result<()> {
                 "reset" => spacing.reset(),
                 "forget" => spacing.forget(),
                 "report" => told::tell(&spacing.report()),
+                "poll" => polls = true,
                 "echo on" => echo = true,
                 "echo off" => echo = false,
                 other => anyhow::bail!("unknown order {other:?}"),
@@ -86,6 +89,9 @@ fn listen(socket: &UdpSocket) -> Result<()> {
         });
         if echo && count > 0 {
             send_back(socket, &buffers, &lengths[..count], &sources[..count]);
+        }
+        if polls && count < BATCH {
+            std::thread::sleep(POLL);
         }
     }
 }

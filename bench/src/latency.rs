@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use serde_json::{Value, json};
+
 /// Every latency of a run, at most some hundred thousand.
 #[derive(Debug, Default)]
 pub(crate) struct Latencies(Vec<u32>);
@@ -15,6 +17,12 @@ impl Latencies {
     /// How many there are.
     pub(crate) fn count(&self) -> usize {
         self.0.len()
+    }
+
+    /// The count and the usual quantiles.
+    pub(crate) fn summary(&mut self) -> Value {
+        let [p50, p99, max] = [0.5, 0.99, 1.0].map(|share| self.quantile_ms(share));
+        json!({ "count": self.count(), "p50_ms": p50, "p99_ms": p99, "max_ms": max })
     }
 
     /// Milliseconds that this share of them did not exceed; 0 where there are none.

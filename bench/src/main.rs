@@ -2,16 +2,19 @@
 //! the engine under load, and those that measure it from outside. Each prints one JSON object a
 //! line on standard output and is told what to do by lines on standard input, or ends by itself.
 
+mod agents;
 mod bare;
 mod bridge;
 mod callbacks;
 mod callee;
+mod callers;
 mod captcha;
 mod customer;
 mod engine;
 mod latency;
 mod poster;
 mod receiver;
+mod routing;
 mod spacing;
 mod talker;
 mod told;
@@ -54,6 +57,12 @@ enum Program {
     Poster(poster::Poster),
     /// A bare loop that sends and receives what so many calls would
     Bare(bare::Bare),
+    /// Inbound callers on the simulated carrier
+    Callers(callers::Callers),
+    /// The ACD alone: how long routing takes
+    Routing(routing::Routing),
+    /// Agents with CTI connections and phones
+    Agents(agents::Agents),
 }
 
 fn main() -> ExitCode {
@@ -67,6 +76,9 @@ fn main() -> ExitCode {
         Program::Receiver(receiver) => receiver.run(),
         Program::Poster(poster) => poster.run(),
         Program::Bare(bare) => bare.run(),
+        Program::Callers(callers) => callers.run(),
+        Program::Routing(routing) => routing.run(),
+        Program::Agents(agents) => agents.run(),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

@@ -219,6 +219,12 @@ impl Alone<'_, '_> {
 
     /// (g) A bare loop that sends and receives as many packets.
     pub(super) fn bare(&mut self) -> Result<Row> {
+        let (percent, detail) = self.bare_percent(1_000, WINDOW)?;
+        Ok(Row::new('g', "a bare loop, the packets of 1,000 prompts: % of a core", percent, detail))
+    }
+
+    /// The bare loop's percentage of a core for the packets of `calls` calls.
+    pub(super) fn bare_percent(&mut self, calls: usize, window: Duration) -> Result<(f64, Value)> {
         let arguments = [
             "bare".to_owned(),
             "--address".into(),
@@ -226,20 +232,18 @@ impl Alone<'_, '_> {
             "--callee".into(),
             self.callees.media_at.to_string(),
             "--calls".into(),
-            "1000".into(),
+            calls.to_string(),
         ];
         let log = self.tools.out.join("bare.log");
         let bare = Program::ready("the bare loop", &self.tools.bench, arguments, &log)?;
         std::thread::sleep(Duration::from_secs(1));
         self.callees.reset()?;
         let before = bare.usage()?;
-        std::thread::sleep(WINDOW);
+        std::thread::sleep(window);
         let spent = bare.usage()? - before;
         let heard = self.callees.heard()?;
         bare.end(Duration::from_secs(2));
-        let detail = json!({ "heard": heard });
-        let what = "a bare loop, the packets of 1,000 prompts: % of a core";
-        Ok(Row::new('g', what, 100.0 * spent.share(), detail))
+        Ok((100.0 * spent.share(), json!({ "heard": heard })))
     }
 }
 

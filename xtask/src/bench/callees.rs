@@ -146,7 +146,7 @@ impl<'a> Callees<'a> {
         self.media.tell("reset")
     }
 
-    /// An order to the talker.
+    /// An order to the media tool.
     pub(super) fn tell(&mut self, order: &str) -> Result<()> {
         self.media.tell(order)
     }

@@ -1,16 +1,19 @@
 //! `cargo xtask bench`: measures the product, beside another engine where one is given. What is
 //! measured and how is told in docs/BENCHMARKS.md.
 
+mod agents;
 mod alone;
 mod ask;
 mod bridge;
 mod callees;
 mod captcha;
 mod cdr;
+mod centre;
 mod child;
 mod deliveries;
 mod node;
 mod peer;
+mod queue;
 mod table;
 mod usage;
 mod whole;
@@ -53,6 +56,10 @@ enum Subject {
     Cdr(cdr::Cdrs),
     /// Callbacks: how many a second are signed and delivered, beside a bare HTTP client
     Deliveries(deliveries::Callbacks),
+    /// Queues: the CPU and memory of waiting callers, and the time to route a call
+    Queue(centre::Options),
+    /// Agents: the CPU of WebRTC legs, the latency of events, and the memory of idle agents
+    Agents(centre::Options),
 }
 
 /// Options of `bench notices`.
@@ -92,6 +99,13 @@ impl Length {
     }
 }
 
+/// A Cargo profile.
+#[derive(Clone, Copy, clap::ValueEnum)]
+enum Profile {
+    Release,
+    Dev,
+}
+
 /// What a subject needs that measures a whole node.
 const NODE_AND_TOOLS: &[&str] = &["--bin", "yunling", "--bin", "yunling-bench"];
 
@@ -106,12 +120,20 @@ impl Tools {
     /// Builds these targets (`--bin NAME`, `--example NAME`); what was built before serves for the
     /// others.
     fn build(workspace: &Workspace, targets: &[&str]) -> Result<Self> {
+        Self::build_in(workspace, Profile::Release, targets)
+    }
+
+    fn build_in(workspace: &Workspace, profile: Profile, targets: &[&str]) -> Result<Self> {
+        let (name, folder) = match profile {
+            Profile::Release => ("release", "release"),
+            Profile::Dev => ("dev", "debug"),
+        };
         if !targets.is_empty() {
             workspace.claim_target_dir()?;
             // With `--package` each subject would select other features, and build all anew.
-            run(workspace.cargo("build").args(["--release", "--workspace"]).args(targets))?;
+            run(workspace.cargo("build").args(["--profile", name, "--workspace"]).args(targets))?;
         }
-        let yunling = workspace.binary("release");
+        let yunling = workspace.binary(folder);
         let tools = Self {
             bench: yunling.with_file_name("yunling-bench"),
             yunling,
@@ -131,6 +153,8 @@ impl Bench {
             Subject::Captcha(captchas) => captchas.run(workspace),
             Subject::Cdr(cdrs) => cdrs.run(workspace),
             Subject::Deliveries(callbacks) => callbacks.run(workspace),
+            Subject::Queue(options) => options.run(workspace, "queue", queue::measure),
+            Subject::Agents(options) => options.run(workspace, "agents", agents::measure),
         }
     }
 }

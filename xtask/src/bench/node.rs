@@ -21,7 +21,7 @@ pub(super) const CUSTOMER: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 4));
 pub(super) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";
 const TOKEN: &str = "0123456789abcdef0123456789abcdef";
 pub(super) const APPID: &str = "11111111111111111111111111111111";
-const CONTENT: &str = "prompt.wav";
+pub(super) const CONTENT: &str = "prompt.wav";
 /// How long a start may take.
 const START: Duration = Duration::from_secs(60);
 
@@ -42,6 +42,7 @@ pub(super) struct Platform {
     process: Program,
     /// Where it answers.
     pub(super) http: SocketAddr,
+    pub(super) sip: SocketAddr,
     /// Its settings, documents and data.
     pub(super) folder: PathBuf,
 }
@@ -49,21 +50,35 @@ pub(super) struct Platform {
 impl Platform {
     /// Starts one whose callbacks go to `receiver`.
     pub(super) fn start(tools: &Tools, set_up: &SetUp<'_>, receiver: SocketAddr) -> Result<Self> {
+        Self::start_with(tools, set_up, receiver, &[])
+    }
+
+    /// The same, with more resources in its account.
+    pub(super) fn start_with(
+        tools: &Tools,
+        set_up: &SetUp<'_>,
+        receiver: SocketAddr,
+        resources: &[(&str, serde_json::Value)],
+    ) -> Result<Self> {
+        let mut tenant = tenant(receiver, set_up);
+        for (kind, documents) in resources {
+            tenant["accounts"][0][kind] = documents.clone();
+        }
         let folder = tools.out.join(format!("node-{}", std::process::id()));
         // Left by a run that was killed, under a number that has come again.
         let _ = std::fs::remove_dir_all(&folder);
         std::fs::create_dir_all(&folder)?;
-        let http = free_tcp(NODE)?;
+        let (http, sip) = (free_tcp(NODE)?, free_udp(NODE)?);
         let config = folder.join("yunling.yaml");
         // JSON is YAML.
-        write(&config, &settings(http, free_udp(NODE)?, set_up).to_string())?;
-        write(&folder.join("tenant.yaml"), &tenant(receiver, set_up).to_string())?;
+        write(&config, &settings(http, sip, set_up).to_string())?;
+        write(&folder.join("tenant.yaml"), &tenant.to_string())?;
         std::fs::write(folder.join(CONTENT), tone_wav(set_up.prompt_s))?;
         let arguments = ["serve".as_ref(), "--config".as_ref(), config.as_os_str()];
         let mut process =
             Program::start("yunling", &tools.yunling, arguments, &tools.out.join("node.log"))?;
         wait_until_healthy(http, &mut process, &tools.out)?;
-        Ok(Self { process, http, folder })
+        Ok(Self { process, http, sip, folder })
     }
 
     /// What it has used so far.
@@ -123,7 +138,11 @@ fn settings(http: SocketAddr, sip: SocketAddr, set_up: &SetUp<'_>) -> serde_json
         "data_dir": "./data",
         "database": { "url": set_up.database.unwrap_or("sqlite://./data/yunling.db") },
         "http": { "listen": http.to_string() },
-        "sip": { "listen": [format!("udp:{sip}")] },
+        "sip": {
+            "listen": [format!("udp:{sip}")],
+            // All phones share one address.
+            "flood": { "per_source_per_s": 10_000, "burst": 10_000 },
+        },
         "rtp": { "address": NODE.to_string(), "ports": "10000-59999" },
         "callbacks": {
             "allow": ["127.0.0.0/8"],

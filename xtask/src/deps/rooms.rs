@@ -77,7 +77,12 @@ const ROOMS: &[Room] = &[
     },
     Room {
         name: "yunling-bench",
-        imports: &["yunling-switch", "yunling-switch-contract"],
+        imports: &[
+            "yunling-switch",
+            "yunling-switch-contract",
+            "yunling-domain",
+            "yunling-carrier-sim",
+        ],
         tests_import: &[],
         never_links: &["sea-orm", "sqlx", "poem"],
     },

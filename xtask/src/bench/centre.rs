@@ -1,0 +1,140 @@
+//! What `bench queue` and `bench agents` share: options, the node and two measurements.
+
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::time::{Duration, Instant};
+
+use anyhow::{Context as _, Result, ensure};
+use serde_json::{Value, json};
+
+use super::callees::free_udp;
+use super::child::Program;
+use super::node::{APPID, CONTENT, CUSTOMER, Platform, SetUp, free_tcp};
+use super::table::Row;
+use super::{Length, NODE_AND_TOOLS, Profile, Tools, finish};
+use crate::provision;
+use crate::workspace::Workspace;
+
+pub(super) const HOTLINE: &str = "01080001001";
+pub(super) const TIMEOUT: Duration = Duration::from_secs(120);
+const CARRIER: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 2));
+/// Lets pending writes finish and the allocator release freed pages.
+const SETTLE: Duration = Duration::from_secs(2);
+/// With less audio than this, the node did not do the work that its CPU time stands for.
+const MIN_AUDIO_SHARE: f64 = 0.9;
+
+/// Options of `bench queue` and `bench agents`.
+#[derive(clap::Args)]
+pub(super) struct Options {
+    /// A smaller load for a shorter time, to check that the benchmark works
+    #[arg(long)]
+    quick: bool,
+    /// Only these parts
+    #[arg(long, value_delimiter = ',', value_name = "PART,…", value_parser = ["a", "b", "c"])]
+    only: Vec<String>,
+    /// The Cargo profile of the measured binaries
+    #[arg(long, value_enum, default_value_t = Profile::Release)]
+    profile: Profile,
+    /// Measure what was built before
+    #[arg(long)]
+    no_build: bool,
+}
+
+impl Options {
+    /// Rows that were measured before a failure are still printed.
+    pub(super) fn run(
+        &self,
+        workspace: &Workspace,
+        subject: &str,
+        measure: fn(&Tools, &Self, &mut Vec<Row>) -> Result<()>,
+    ) -> Result<()> {
+        provision::ensure(provision::BUILD)?;
+        let targets = if self.no_build { &[] } else { NODE_AND_TOOLS };
+        let tools = Tools::build_in(workspace, self.profile, targets)?;
+        let mut rows = Vec::new();
+        let outcome = measure(&tools, self, &mut rows);
+        finish(&tools, subject, rows)?;
+        outcome.with_context(|| format!("the benchmark failed (logs: {})", tools.out.display()))
+    }
+
+    pub(super) fn has(&self, part: char) -> bool {
+        self.only.is_empty() || self.only.contains(&part.to_string())
+    }
+
+    pub(super) fn length(&self) -> Length {
+        if self.quick { Length::Quick } else { Length::Full }
+    }
+
+    /// How long a steady load is measured.
+    pub(super) fn window(&self) -> Duration {
+        Duration::from_secs(self.length().of(10, 3))
+    }
+}
+
+/// A node whose hotline leads to one queue with music.
+pub(super) struct Centre {
+    pub(super) node: Platform,
+    pub(super) trunk: SocketAddr,
+    /// The numbers of the queue's agents, who start signed off.
+    pub(super) agents: Vec<String>,
+}
+
+impl Centre {
+    pub(super) fn start(tools: &Tools, agents: usize) -> Result<Self> {
+        let agents: Vec<_> = (0..agents).map(|index| (2_000 + index).to_string()).collect();
+        let members =
+            agents.iter().map(|number| json!({ "number": number, "queues": { "support": 1 } }));
+        let hotline =
+            json!({ "number": HOTLINE, "application": APPID, "to": { "queue": "support" } });
+        let resources = [
+            ("inbound_numbers", json!([hotline])),
+            ("queues", json!([{ "name": "support", "application": APPID, "music": CONTENT }])),
+            ("agents", members.collect()),
+        ];
+        let trunk = free_udp(CARRIER)?;
+        let set_up = SetUp { database: None, trunk, trunk_calls: None, prompt_s: 30.0 };
+        let node = Platform::start_with(tools, &set_up, free_tcp(CUSTOMER)?, &resources)?;
+        Ok(Self { node, trunk, agents })
+    }
+
+    /// Resident KB per unit of load. The first fifth is the warm-up. It stays connected, so the
+    /// rest cannot reuse its memory.
+    pub(super) fn marginal_kb(
+        &self,
+        count: usize,
+        mut grow_to: impl FnMut(usize) -> Result<()>,
+    ) -> Result<(f64, Value)> {
+        let mut rss_kb_at = |count| {
+            grow_to(count)?;
+            std::thread::sleep(SETTLE);
+            anyhow::Ok(self.node.usage()?.rss_kb as f64)
+        };
+        let warm_up = count / 5;
+        let (empty, warm, full) = (rss_kb_at(0)?, rss_kb_at(warm_up)?, rss_kb_at(count)?);
+        let detail = json!({ "load": [0, warm_up, count], "rss_kb": [empty, warm, full] });
+        Ok(((full - warm) / (count - warm_up) as f64, detail))
+    }
+
+    /// The node's percentage of a core while every one of `peers` receives audio.
+    pub(super) fn cpu_percent(
+        &self,
+        peers: &mut Program,
+        window: Duration,
+    ) -> Result<(f64, Value)> {
+        let mut report = || -> Result<(Instant, Vec<f64>)> {
+            peers.tell("report")?;
+            let heard_ms = peers.wait_for("report", TIMEOUT)?["heard_ms"].take();
+            Ok((Instant::now(), serde_json::from_value(heard_ms)?))
+        };
+        let ((began, first), before) = (report()?, self.node.usage()?);
+        std::thread::sleep(window);
+        let (spent, elapsed) = (self.node.usage()? - before, began.elapsed());
+        let heard_ms = report()?.1.into_iter().zip(first).map(|(last, first)| last - first);
+        let least_ms = heard_ms.reduce(f64::min).unwrap_or(0.0);
+        let window_ms = elapsed.as_millis() as f64;
+        ensure!(
+            least_ms >= MIN_AUDIO_SHARE * window_ms,
+            "a leg received only {least_ms} ms of audio in {window_ms} ms"
+        );
+        Ok((100.0 * spent.share(), json!({ "window_ms": window_ms, "least_audio_ms": least_ms })))
+    }
+}
