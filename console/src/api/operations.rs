@@ -93,6 +93,16 @@ pub fn detach_account(account: &str) -> Request<AccountResource> {
     Request::new("POST", format!("/api/v1/accounts/{}/detach", part(account)))
 }
 
+/// Get an agent's state
+pub fn get_agent_state(agent_no: &str) -> Request<AgentState> {
+    Request::new("GET", format!("/api/v1/agent-states/{}", part(agent_no)))
+}
+
+/// Perform an agent operation
+pub fn perform_agent_action(agent_no: &str, body: &AgentAction) -> Request<AgentActionResult> {
+    Request::new("POST", format!("/api/v1/agent-states/{}/actions", part(agent_no))).json(body)
+}
+
 /// List agents
 pub fn list_agents() -> Request<AgentResources> {
     Request::new("GET", "/api/v1/agents".to_owned())
@@ -116,6 +126,11 @@ pub fn put_agent(agent_number: &str, body: &AgentDocument) -> Request<serde_json
 /// Take an agent out of its file set
 pub fn detach_agent(agent_number: &str) -> Request<AgentResource> {
     Request::new("POST", format!("/api/v1/agents/{}/detach", part(agent_number)))
+}
+
+/// List an agent's state history
+pub fn list_agent_history(agent_number: &str) -> Request<AgentHistory> {
+    Request::new("GET", format!("/api/v1/agents/{}/history", part(agent_number)))
 }
 
 /// List API keys
@@ -503,6 +518,16 @@ pub fn remove_do_not_call(number: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/do-not-call/{}", part(number)))
 }
 
+/// Simulate a call through a flow
+pub fn simulate_flow(body: &FlowSimulationRequest) -> Request<FlowSimulation> {
+    Request::new("POST", "/api/v1/flow-simulations".to_owned()).json(body)
+}
+
+/// Validate a flow
+pub fn validate_flow(body: &FlowDraft) -> Request<FlowValidation> {
+    Request::new("POST", "/api/v1/flow-validations".to_owned()).json(body)
+}
+
 /// List flows
 pub fn list_flows() -> Request<FlowResources> {
     Request::new("GET", "/api/v1/flows".to_owned())
@@ -526,6 +551,16 @@ pub fn put_flow(flow: &str, body: &FlowDocument) -> Request<serde_json::Value> {
 /// Take a flow out of its file set
 pub fn detach_flow(flow: &str) -> Request<FlowResource> {
     Request::new("POST", format!("/api/v1/flows/{}/detach", part(flow)))
+}
+
+/// Roll back a flow
+pub fn roll_back_flow(flow: &str, body: &FlowRollback) -> Request<FlowVersion> {
+    Request::new("POST", format!("/api/v1/flows/{}/rollback", part(flow))).json(body)
+}
+
+/// List a flow's versions
+pub fn list_flow_versions(flow: &str) -> Request<FlowVersionList> {
+    Request::new("GET", format!("/api/v1/flows/{}/versions", part(flow)))
 }
 
 /// List inbound numbers
@@ -618,6 +653,11 @@ pub fn get_me() -> Request<Me> {
     Request::new("GET", "/api/v1/me".to_owned())
 }
 
+/// Get a PhoneKit token for my agent
+pub fn mint_agent_token() -> Request<AgentToken> {
+    Request::new("POST", "/api/v1/me/agent-token".to_owned())
+}
+
 /// Change your password
 pub fn change_my_password(body: &NewPassword) -> Request<()> {
     Request::new("PUT", "/api/v1/me/password".to_owned()).json(body)
@@ -693,6 +733,21 @@ pub fn list_prompt_packs() -> Request<PromptPacks> {
     Request::new("GET", "/api/v1/prompt-packs".to_owned())
 }
 
+/// List pending queue calls
+pub fn get_queue_calls() -> Request<QueueCalls> {
+    Request::new("GET", "/api/v1/queue-calls".to_owned())
+}
+
+/// Dial a customer into a queue
+pub fn create_queue_call(body: &NewQueueCall) -> Request<AcceptedQueueCall> {
+    Request::new("POST", "/api/v1/queue-calls".to_owned()).json(body)
+}
+
+/// Cancel a queue call
+pub fn cancel_queue_call(queue_call_id: &str) -> Request<()> {
+    Request::new("DELETE", format!("/api/v1/queue-calls/{}", part(queue_call_id)))
+}
+
 /// List queues
 pub fn list_queues() -> Request<QueueResources> {
     Request::new("GET", "/api/v1/queues".to_owned())
@@ -731,6 +786,26 @@ pub fn get_recording(recording_id: &str) -> Request<Recording> {
 /// Listen to a recording
 pub fn get_recording_audio(recording_id: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/recordings/{}/audio", part(recording_id)))
+}
+
+/// Get the agent report
+pub fn get_agent_report() -> Request<AgentReport> {
+    Request::new("GET", "/api/v1/reports/agents".to_owned())
+}
+
+/// Download the agent report
+pub fn download_agent_report() -> Request<Raw> {
+    Request::new("GET", "/api/v1/reports/agents.csv".to_owned())
+}
+
+/// Get the queue report
+pub fn get_queue_report() -> Request<QueueReport> {
+    Request::new("GET", "/api/v1/reports/queues".to_owned())
+}
+
+/// Download the queue report
+pub fn download_queue_report() -> Request<Raw> {
+    Request::new("GET", "/api/v1/reports/queues.csv".to_owned())
 }
 
 /// List requests
@@ -946,4 +1021,24 @@ pub fn reset_user_password(email: &str) -> Request<PasswordReset> {
 /// Remove a user's second factor
 pub fn remove_user_second_factor(email: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/users/{}/second-factor", part(email)))
+}
+
+/// List voicemail
+pub fn list_voicemails() -> Request<VoicemailPage> {
+    Request::new("GET", "/api/v1/voicemails".to_owned())
+}
+
+/// Delete a voicemail
+pub fn delete_voicemail(recording_id: &str) -> Request<()> {
+    Request::new("DELETE", format!("/api/v1/voicemails/{}", part(recording_id)))
+}
+
+/// Mark a voicemail as heard or unheard
+pub fn update_voicemail(recording_id: &str, body: &VoicemailUpdate) -> Request<Voicemail> {
+    Request::new("PUT", format!("/api/v1/voicemails/{}", part(recording_id))).json(body)
+}
+
+/// Get the wallboard
+pub fn get_wallboard() -> Request<Wallboard> {
+    Request::new("GET", "/api/v1/wallboard".to_owned())
 }

@@ -18,6 +18,15 @@ pub struct Acceptance {
     pub token: String,
 }
 
+/// A stored queue call.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AcceptedQueueCall {
+    /// The ID of the queue call, and of its conversation once it is dialled.
+    #[serde(rename = "conversationSid")]
+    pub conversation_sid: String,
+}
+
 /// A tenant. Only `sid` must be given; a token is minted where none is.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -98,6 +107,9 @@ pub struct AddCall {
     /// The line number that it sees.
     #[serde(rename = "calleeCli", skip_serializing_if = "Option::is_none")]
     pub callee_cli: Option<String>,
+    /// Addition: the name of a caller-ID pool, instead of `calleeCli`.
+    #[serde(rename = "calleeCliPool", skip_serializing_if = "Option::is_none")]
+    pub callee_cli_pool: Option<String>,
     /// What the third party alone hears after it has answered.
     #[serde(rename = "calleeVoice", skip_serializing_if = "Option::is_none")]
     pub callee_voice: Option<String>,
@@ -132,6 +144,61 @@ pub struct AddedDoNotCall {
     pub added: bool,
 }
 
+/// An operation, with the parameters that PhoneKit takes for it.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AgentAction {
+    /// `login`, `logout`, `ready`, `pause`, `callOut`, `answer`, `hangup`, `bridge`, `holdCall`,
+    /// `retrieveCall`, `mute`, `unmute`, `transfer`, `consult`, `consultCancel`, `consultComplete`,
+    /// `conference`, `monitor`, `whisper`, `barge`, `sendDtmf` or `disposition`.
+    pub action: String,
+    /// The other agent, for `transfer`, `consult`, `monitor`, `whisper` and `barge`.
+    #[serde(rename = "agentNo", skip_serializing_if = "Option::is_none")]
+    pub agent_no: Option<String>,
+    /// Default: the application that the agent signed in to, else their first.
+    #[serde(rename = "appSid", skip_serializing_if = "Option::is_none")]
+    pub app_sid: Option<String>,
+    /// For `sendDtmf`: 1 to 32 of `0`-`9`, `*` and `#`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub digits: Option<String>,
+    /// For `disposition`: one of the queue's `dispositions`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub disposition: Option<String>,
+    /// A flow, for `transfer`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub flow: Option<String>,
+    /// An outside number, for `transfer` and `consult`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub number: Option<String>,
+    /// For `pause`: at most 64 characters.
+    #[serde(rename = "pauseCause", skip_serializing_if = "Option::is_none")]
+    pub pause_cause: Option<String>,
+    /// For `login`: `1` SIP, `2` PSTN, `3` WebPhone. Default: the agent's `phone`.
+    #[serde(rename = "phoneType", skip_serializing_if = "Option::is_none")]
+    pub phone_type: Option<String>,
+    /// A queue, for `transfer`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
+    /// For `callOut`: at most 256 bytes.
+    #[serde(rename = "userData", skip_serializing_if = "Option::is_none")]
+    pub user_data: Option<String>,
+    /// For `callOut`: the number to call.
+    #[serde(rename = "userNumber", skip_serializing_if = "Option::is_none")]
+    pub user_number: Option<String>,
+    /// For `login`: `1` ready (default), `2` paused.
+    #[serde(rename = "workStatus", skip_serializing_if = "Option::is_none")]
+    pub work_status: Option<String>,
+}
+
+/// An accepted operation.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AgentActionResult {
+    /// The new conversation, for `callOut`.
+    #[serde(rename = "conversationSid", skip_serializing_if = "Option::is_none")]
+    pub conversation_sid: Option<String>,
+}
+
 /// Somebody who talks to callers.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -145,6 +212,9 @@ pub struct AgentDocument {
     /// The caller ID that callees see when he calls; absent: the application's first.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caller_id: Option<String>,
+    /// A pool to choose the caller ID from. Takes precedence over `caller_id`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub caller_id_pool: Option<String>,
     /// For people.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
@@ -176,6 +246,43 @@ pub struct AgentDocument {
     pub user: Option<String>,
 }
 
+/// A page of an agent's periods.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AgentHistory {
+    /// Absent on the last page.
+    #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
+    pub next_cursor: Option<String>,
+    pub periods: Vec<AgentPeriod>,
+}
+
+/// Time that an agent spent in one activity.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AgentPeriod {
+    /// `ready`, `paused`, `ringing`, `talking` or `wrap_up`.
+    pub activity: String,
+    #[serde(rename = "durationMs")]
+    pub duration_ms: i64,
+    /// Absent for the current period.
+    #[serde(rename = "endedAt", skip_serializing_if = "Option::is_none")]
+    pub ended_at: Option<String>,
+    #[serde(rename = "pauseCause", skip_serializing_if = "Option::is_none")]
+    pub pause_cause: Option<String>,
+    #[serde(rename = "startedAt")]
+    pub started_at: String,
+}
+
+/// The agents who were signed in or had calls.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AgentReport {
+    pub agents: Vec<AgentSummary>,
+    pub since: String,
+    pub until: String,
+    pub zone: String,
+}
+
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AgentResource {
@@ -199,6 +306,85 @@ pub struct AgentResources {
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<AgentResource>,
+}
+
+/// An agent's live state.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AgentState {
+    /// `signed_off`, `ready`, `paused`, `ringing`, `talking` or `wrap_up`.
+    pub activity: String,
+    /// The agent's number.
+    #[serde(rename = "agentNo")]
+    pub agent_no: String,
+    /// Calls connected today.
+    #[serde(rename = "callsToday")]
+    pub calls_today: u32,
+    /// The current call.
+    #[serde(rename = "conversationId", skip_serializing_if = "Option::is_none")]
+    pub conversation_id: Option<String>,
+    /// False also for an agent who is reached off duty.
+    #[serde(rename = "isSignedIn")]
+    pub is_signed_in: bool,
+    /// Whether a SIP phone is registered.
+    #[serde(rename = "isSipRegistered")]
+    pub is_sip_registered: bool,
+    /// The agent's name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// Present while the agent is paused.
+    #[serde(rename = "pauseCause", skip_serializing_if = "Option::is_none")]
+    pub pause_cause: Option<String>,
+    /// The phone that a call would ring: `1` SIP, `2` PSTN, `3` WebPhone. Absent if none can be
+    /// reached.
+    #[serde(rename = "phoneType", skip_serializing_if = "Option::is_none")]
+    pub phone_type: Option<String>,
+    /// The agent's queues.
+    pub queues: Vec<String>,
+    /// When the activity began, RFC 3339.
+    pub since: String,
+}
+
+/// One agent's figures.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AgentSummary {
+    /// The time spent `ready`, `paused`, `ringing`, `talking` and in `wrap_up`.
+    #[serde(rename = "activityMs")]
+    pub activity_ms: std::collections::BTreeMap<String, i64>,
+    #[serde(rename = "agentNo")]
+    pub agent_no: String,
+    #[serde(rename = "averageHandleMs", skip_serializing_if = "Option::is_none")]
+    pub average_handle_ms: Option<i64>,
+    /// Finished calls that the agent took or placed.
+    pub calls: i64,
+    #[serde(rename = "holdMs")]
+    pub hold_ms: i64,
+    /// Offers that rang out or were declined.
+    pub missed: i64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// Answered queue visits. Talk, hold, wrap-up and handle time cover these.
+    #[serde(rename = "queueCalls")]
+    pub queue_calls: i64,
+    #[serde(rename = "talkMs")]
+    pub talk_ms: i64,
+    #[serde(rename = "wrapUpMs")]
+    pub wrap_up_ms: i64,
+}
+
+/// Parameters for PhoneKit's `initial`.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AgentToken {
+    /// The agent's number.
+    #[serde(rename = "agentNo")]
+    pub agent_no: String,
+    /// The application.
+    #[serde(rename = "appSid")]
+    pub app_sid: String,
+    /// Valid for a day, while the user stays signed in.
+    pub token: String,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -256,6 +442,9 @@ pub struct ApiKeyList {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ApplicationDocument {
+    /// Receives agents' status and call events. Default: none are sent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub agent_url: Option<String>,
     /// Whether result callbacks carry the sample's misprinted `answerime` too; absent: no.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answerime: Option<bool>,
@@ -265,6 +454,9 @@ pub struct ApplicationDocument {
     /// Classes of numbers that it may call; absent: mobiles and landlines.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub destinations: Option<Vec<String>>,
+    /// Asked where to send a call to an inbound number that has no `to`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub inbound_url: Option<String>,
     /// For people.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
@@ -274,6 +466,9 @@ pub struct ApplicationDocument {
     /// Origins of the web pages that may dial with browser tokens; absent: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origins: Option<Vec<String>>,
+    /// Whether to record forwarded calls and agent calls outside queues. Default: true.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub record_agent_calls: Option<bool>,
     /// How long recordings are kept, days; absent: as the node says.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recording_keep_days: Option<i64>,
@@ -493,6 +688,9 @@ pub struct BatchNoticeRequest {
     /// may show.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
+    /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
+    #[serde(rename = "fromPool", skip_serializing_if = "Option::is_none")]
+    pub from_pool: Option<String>,
     /// Addition: the language of contents that name none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<Lang>,
@@ -550,6 +748,9 @@ pub struct BrowserToken {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Call {
+    /// The agent on this leg.
+    #[serde(rename = "agentNo", skip_serializing_if = "Option::is_none")]
+    pub agent_no: Option<String>,
     #[serde(rename = "answeredAt", skip_serializing_if = "Option::is_none")]
     pub answered_at: Option<String>,
     /// The appid.
@@ -581,6 +782,9 @@ pub struct Call {
     /// The Q.850 cause, where the network gave one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub q850: Option<u32>,
+    /// The queue that the call came through.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
     /// 1 not answered in time, 2 any other failure.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<u32>,
@@ -592,6 +796,10 @@ pub struct Call {
     /// The first 180 or 183.
     #[serde(rename = "ringAt", skip_serializing_if = "Option::is_none")]
     pub ring_at: Option<String>,
+    /// In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
+    /// (only rung or consulted) or `supervisor`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub role: Option<String>,
     /// The rule of the gate that decided.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule: Option<String>,
@@ -757,7 +965,7 @@ pub struct CallDetailRecord {
     /// How a click-to-call conversation ended, `0` to `5`.
     #[serde(rename = "byeType")]
     pub bye_type: String,
-    /// `notice`, `captcha`, `batch` or `click`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     #[serde(rename = "callType")]
     pub call_type: String,
     /// Its legs, newest first.
@@ -860,10 +1068,16 @@ pub enum CallType {
     Click,
     #[serde(rename = "campaign")]
     Campaign,
+    #[serde(rename = "inbound")]
+    Inbound,
+    #[serde(rename = "agent")]
+    Agent,
+    #[serde(rename = "queue")]
+    Queue,
 }
 
 impl CallType {
-    pub const ALL: &[Self] = &[Self::Notice, Self::Captcha, Self::Batch, Self::Click, Self::Campaign];
+    pub const ALL: &[Self] = &[Self::Notice, Self::Captcha, Self::Batch, Self::Click, Self::Campaign, Self::Inbound, Self::Agent, Self::Queue];
 
     pub fn as_str(self) -> &'static str {
         match self {
@@ -872,6 +1086,9 @@ impl CallType {
             Self::Batch => "batch",
             Self::Click => "click",
             Self::Campaign => "campaign",
+            Self::Inbound => "inbound",
+            Self::Agent => "agent",
+            Self::Queue => "queue",
         }
     }
 }
@@ -1354,6 +1571,9 @@ pub struct CaptchaRequest {
     /// may show.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
+    /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
+    #[serde(rename = "fromPool", skip_serializing_if = "Option::is_none")]
+    pub from_pool: Option<String>,
     /// The language that it is spelled in.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<Lang>,
@@ -1676,6 +1896,9 @@ pub struct Click2Call {
     /// The line number that the callee sees; absent: as above.
     #[serde(rename = "calleeCli", skip_serializing_if = "Option::is_none")]
     pub callee_cli: Option<String>,
+    /// Addition: the name of a caller-ID pool, instead of `calleeCli`.
+    #[serde(rename = "calleeCliPool", skip_serializing_if = "Option::is_none")]
+    pub callee_cli_pool: Option<String>,
     /// What the callee alone hears after it has answered, before the two are connected.
     #[serde(rename = "calleeVoice", skip_serializing_if = "Option::is_none")]
     pub callee_voice: Option<String>,
@@ -1686,6 +1909,9 @@ pub struct Click2Call {
     /// show.
     #[serde(rename = "callerCli", skip_serializing_if = "Option::is_none")]
     pub caller_cli: Option<String>,
+    /// Addition: the name of a caller-ID pool, instead of `callerCli`.
+    #[serde(rename = "callerCliPool", skip_serializing_if = "Option::is_none")]
+    pub caller_cli_pool: Option<String>,
     /// What the caller alone hears meanwhile.
     #[serde(rename = "callerVoice", skip_serializing_if = "Option::is_none")]
     pub caller_voice: Option<String>,
@@ -2246,7 +2472,7 @@ pub struct FailedConversation {
     pub at: String,
     #[serde(rename = "conversationId")]
     pub conversation_id: String,
-    /// `notice`, `captcha`, `batch`, `campaign` or `click`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     pub kind: String,
     pub reason: Bilingual,
     /// Who was not reached.
@@ -2293,6 +2519,57 @@ pub struct FlowDocument {
     pub title: Option<String>,
 }
 
+/// A flow to validate.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FlowDraft {
+    /// A `FlowDocument`, which may be invalid.
+    pub document: serde_json::Value,
+}
+
+/// An event of a simulated call.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FlowEvent {
+    /// The key, target or cause.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub detail: Option<String>,
+    pub flow: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub say: Option<Vec<FlowSpeech>>,
+    pub step: String,
+    /// `step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `queue`, `queue_left`,
+    /// `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
+    pub r#type: String,
+}
+
+/// What happens next. Give exactly one field.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FlowInput {
+    /// `error` for an `ask`; `no_answer` for a transfer; `full`, `late` or `nobody` for a queue.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fail: Option<String>,
+    /// Keys, pressed without waiting for prompts between them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keys: Option<String>,
+    /// The reply to an `ask` step: `{"next": "step", "keep": {"name": "value"}}`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reply: Option<serde_json::Value>,
+    /// The caller presses nothing.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub timeout: Option<bool>,
+}
+
+/// An invalid field of a flow.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FlowProblem {
+    /// Its path, such as `steps.welcome.play.next`; empty for the whole document.
+    pub field: String,
+    pub message: String,
+}
+
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FlowResource {
@@ -2316,6 +2593,88 @@ pub struct FlowResources {
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<FlowResource>,
+}
+
+/// The version to restore.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FlowRollback {
+    pub version: u32,
+}
+
+/// Where a simulated call is, and how it got there.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FlowSimulation {
+    pub events: Vec<FlowEvent>,
+    pub flow: String,
+    /// `keys`, `ask`, `queue`, `transfer`, `voicemail` or `ended`.
+    pub state: String,
+    pub step: String,
+    /// The URL, queue, agent or number that the call waits for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub target: Option<String>,
+    pub variables: std::collections::BTreeMap<String, String>,
+}
+
+/// A call to simulate. Give either `flow` or `document`.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FlowSimulationRequest {
+    /// The time of the call (RFC 3339). Default: now.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub at: Option<String>,
+    /// The number that was dialled.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub called: Option<String>,
+    /// The caller's number. Default: withheld.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub caller: Option<String>,
+    /// A draft `FlowDocument`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub document: Option<serde_json::Value>,
+    /// The name of a stored flow.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub flow: Option<String>,
+    /// At most 200.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub inputs: Option<Vec<FlowInput>>,
+}
+
+/// An item that the caller hears, with its variables filled in.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FlowSpeech {
+    pub content: String,
+    pub lang: String,
+    pub r#type: String,
+}
+
+/// The result of a validation.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FlowValidation {
+    /// Empty if the flow is valid.
+    pub problems: Vec<FlowProblem>,
+}
+
+/// A flow as it was saved.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FlowVersion {
+    #[serde(rename = "createdAt")]
+    pub created_at: String,
+    /// A `FlowDocument`.
+    pub document: serde_json::Value,
+    pub version: i64,
+}
+
+/// A flow's versions.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct FlowVersionList {
+    /// Newest first.
+    pub versions: Vec<FlowVersion>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -2375,6 +2734,12 @@ pub struct HoursStepDocument {
 pub struct InboundNumberDocument {
     /// Whose callbacks tell of its calls, and whose call records they are.
     pub application: String,
+    /// A pool to choose the caller ID of outgoing legs from. Default: show this number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub caller_id_pool: Option<String>,
+    /// Whether to mask callers' numbers in callbacks, events and records. Default: false.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mask_numbers: Option<bool>,
     /// For people: `Hotline`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
@@ -2615,10 +2980,10 @@ pub struct LiveConversation {
     pub application_sid: String,
     #[serde(rename = "conversationId")]
     pub conversation_id: String,
-    /// Of a click the caller, else the line number shown.
+    /// The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
-    /// `notice`, `captcha`, `batch`, `campaign` or `click`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     pub kind: String,
     /// The node that carries it.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -2943,6 +3308,9 @@ pub struct NewApiKey {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NewBrowserToken {
+    /// Lets the page pass the token to PhoneKit as this agent, in place of `pwd`.
+    #[serde(rename = "agentNo", skip_serializing_if = "Option::is_none")]
+    pub agent_no: Option<String>,
     /// The only number that the page may call from.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caller: Option<String>,
@@ -2976,7 +3344,9 @@ pub struct NewCampaign {
     pub cdr_url: Option<String>,
     /// What is said, as of a notice; `{name}` in a `content` stands for the column `name` of the
     /// list.
-    pub contents: Vec<CampaignContent>,
+    /// Required unless `queue` is set.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub contents: Option<Vec<CampaignContent>>,
     /// Makes it a recurring campaign: minute, hour, day of the month, month, day of the week, in the
     /// zone above. Each time a run of it calls the whole list.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -3004,6 +3374,10 @@ pub struct NewCampaign {
     pub lang: Option<String>,
     /// For people.
     pub name: String,
+    /// Connects customers who answer to this queue, dialling one customer per free agent. `contents` is
+    /// then an optional greeting, played once.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
     /// The key that asks for a replay.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repeatkey: Option<String>,
@@ -3069,6 +3443,28 @@ pub struct NewPassword {
     pub current: String,
     /// The one that you want, 8 to 256 characters.
     pub new: String,
+}
+
+/// A customer to dial when an agent is free.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct NewQueueCall {
+    /// The application.
+    #[serde(rename = "appSid")]
+    pub app_sid: String,
+    /// The caller ID. Default: the application's first.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// A pool to choose the caller ID from.
+    #[serde(rename = "fromPool", skip_serializing_if = "Option::is_none")]
+    pub from_pool: Option<String>,
+    /// The queue.
+    pub queue: String,
+    /// The customer's number.
+    pub to: String,
+    /// Returned in events and the CDR. At most 256 bytes.
+    #[serde(rename = "userData", skip_serializing_if = "Option::is_none")]
+    pub user_data: Option<String>,
 }
 
 /// A node.
@@ -3185,6 +3581,9 @@ pub struct NoticeRequest {
     /// may show.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
+    /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
+    #[serde(rename = "fromPool", skip_serializing_if = "Option::is_none")]
+    pub from_pool: Option<String>,
     /// Addition: the language of contents that name none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<Lang>,
@@ -3399,6 +3798,34 @@ pub struct Provider {
     pub title: String,
 }
 
+/// A customer who has not been reached yet.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct QueueCall {
+    /// The queue call's ID.
+    pub id: String,
+    /// Whether the customer asked for the call.
+    #[serde(rename = "isCallBack")]
+    pub is_call_back: bool,
+    /// The queue.
+    pub queue: String,
+    /// Its place in the queue, RFC 3339.
+    #[serde(rename = "queuedAt")]
+    pub queued_at: String,
+    /// The customer's number.
+    pub to: String,
+    /// How often it was dialled.
+    pub tries: i64,
+}
+
+/// The pending queue calls.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct QueueCalls {
+    /// Oldest first.
+    pub calls: Vec<QueueCall>,
+}
+
 /// Where callers wait for an agent. Who takes its calls stands with the agents.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -3482,6 +3909,67 @@ pub struct QueueDocument {
     pub wrap_up_s: Option<i64>,
 }
 
+/// The visits that began in one interval.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct QueueInterval {
+    pub metrics: QueueMetrics,
+    /// With the offset of the account's zone.
+    pub start: String,
+}
+
+/// Figures for queue visits. The base of both ratios is `offered` minus `shortAbandoned`,
+/// `callBacks` and `closed`. A ratio or average of no visits is null.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct QueueMetrics {
+    /// From 0 to 1, without short abandons.
+    #[serde(rename = "abandonRate", skip_serializing_if = "Option::is_none")]
+    pub abandon_rate: Option<f64>,
+    pub abandoned: i64,
+    pub answered: i64,
+    /// Answered within the queue's `service_level.within_s`.
+    #[serde(rename = "answeredInTarget")]
+    pub answered_in_target: i64,
+    /// Talk, hold and wrap-up time per answered visit.
+    #[serde(rename = "averageHandleMs", skip_serializing_if = "Option::is_none")]
+    pub average_handle_ms: Option<i64>,
+    #[serde(rename = "averageSpeedOfAnswerMs", skip_serializing_if = "Option::is_none")]
+    pub average_speed_of_answer_ms: Option<i64>,
+    #[serde(rename = "callBacks")]
+    pub call_backs: i64,
+    /// The part of `diverted` that found the queue closed.
+    pub closed: i64,
+    pub diverted: i64,
+    #[serde(rename = "holdMs")]
+    pub hold_ms: i64,
+    #[serde(rename = "maxWaitMs")]
+    pub max_wait_ms: i64,
+    /// The sum of `answered`, `abandoned`, `diverted` and `callBacks`.
+    pub offered: i64,
+    /// From 0 to 1.
+    #[serde(rename = "serviceLevel", skip_serializing_if = "Option::is_none")]
+    pub service_level: Option<f64>,
+    /// The part of `abandoned` that waited under 5 seconds.
+    #[serde(rename = "shortAbandoned")]
+    pub short_abandoned: i64,
+    #[serde(rename = "talkMs")]
+    pub talk_ms: i64,
+    #[serde(rename = "wrapUpMs")]
+    pub wrap_up_ms: i64,
+}
+
+/// The queues that had calls.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct QueueReport {
+    pub queues: Vec<QueueSummary>,
+    pub since: String,
+    pub total: QueueMetrics,
+    pub until: String,
+    pub zone: String,
+}
+
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct QueueResource {
@@ -3507,6 +3995,33 @@ pub struct QueueResources {
     pub resources: Vec<QueueResource>,
 }
 
+/// A queue's live state.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct QueueState {
+    /// Agents who can take a call now.
+    pub free: u64,
+    /// Whether its schedule is open.
+    #[serde(rename = "isOpen")]
+    pub is_open: bool,
+    /// The longest current wait, in seconds.
+    #[serde(rename = "longestWaitS")]
+    pub longest_wait_s: i64,
+    /// The queue's name.
+    pub name: String,
+    /// Agents who are signed in or reached off duty.
+    #[serde(rename = "onDuty")]
+    pub on_duty: u64,
+    /// The queue's title.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub title: Option<String>,
+    /// Call-backs and queue calls that are not connected yet.
+    #[serde(rename = "toDial")]
+    pub to_dial: u64,
+    /// Callers on the line, including those for whom a phone rings.
+    pub waiting: u64,
+}
+
 /// Lets the caller wait for an agent.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -3522,6 +4037,25 @@ pub struct QueueStepDocument {
     /// What the agent has to know besides what the queue asks for, each with how well at least.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub skills: Option<std::collections::BTreeMap<String, i64>>,
+}
+
+/// One queue's figures.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct QueueSummary {
+    /// The number of visits with each disposition.
+    pub dispositions: std::collections::BTreeMap<String, i64>,
+    /// The intervals that had calls, oldest first.
+    pub intervals: Vec<QueueInterval>,
+    pub queue: String,
+    /// The current service-level target; absent for a deleted queue.
+    #[serde(rename = "targetPercent", skip_serializing_if = "Option::is_none")]
+    pub target_percent: Option<u32>,
+    #[serde(rename = "targetWithinS", skip_serializing_if = "Option::is_none")]
+    pub target_within_s: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub title: Option<String>,
+    pub total: QueueMetrics,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -3607,6 +4141,30 @@ pub struct ReportHour {
     pub confirmed: u32,
     #[serde(rename = "talkS")]
     pub talk_s: u64,
+}
+
+/// The length of a report's intervals, in the account's zone.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ReportInterval {
+    #[default]
+    #[serde(rename = "half_hour")]
+    HalfHour,
+    #[serde(rename = "hour")]
+    Hour,
+    #[serde(rename = "day")]
+    Day,
+}
+
+impl ReportInterval {
+    pub const ALL: &[Self] = &[Self::HalfHour, Self::Hour, Self::Day];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::HalfHour => "half_hour",
+            Self::Hour => "hour",
+            Self::Day => "day",
+        }
+    }
 }
 
 /// Which deliveries are to be sent again. Conditions are joined by "and"; `since` or `conversationId`
@@ -4172,11 +4730,11 @@ pub struct TimelineHead {
     pub application_sid: String,
     #[serde(rename = "endedAt", skip_serializing_if = "Option::is_none")]
     pub ended_at: Option<String>,
-    /// Of a click the caller, else the line number shown.
+    /// The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
     pub id: String,
-    /// `notice`, `captcha`, `batch`, `campaign` or `click`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     pub kind: String,
     /// Why it failed.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -4202,6 +4760,9 @@ pub struct TimelineHead {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TimelineLeg {
+    /// The agent on this leg.
+    #[serde(rename = "agentNo", skip_serializing_if = "Option::is_none")]
+    pub agent_no: Option<String>,
     #[serde(rename = "answeredAt", skip_serializing_if = "Option::is_none")]
     pub answered_at: Option<String>,
     #[serde(rename = "callId")]
@@ -4210,7 +4771,7 @@ pub struct TimelineLeg {
     pub ended_at: Option<String>,
     /// Its place in the conversation, from 0.
     pub leg: u32,
-    /// The line number shown to it.
+    /// The caller ID shown; on an incoming leg, the caller's number.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub line: Option<String>,
     pub number: String,
@@ -4222,11 +4783,18 @@ pub struct TimelineLeg {
     /// What its media were like, once it is over and where any flowed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quality: Option<MediaQuality>,
+    /// The queue that the call came through.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
     /// Why it was not answered.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<Bilingual>,
     #[serde(rename = "ringAt", skip_serializing_if = "Option::is_none")]
     pub ring_at: Option<String>,
+    /// In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
+    /// (only rung or consulted) or `supervisor`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub role: Option<String>,
     /// The final SIP status.
     #[serde(rename = "sipCode", skip_serializing_if = "Option::is_none")]
     pub sip_code: Option<u32>,
@@ -4334,6 +4902,9 @@ pub struct TrunkCounts {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TrunkDocument {
+    /// Further addresses or CIDR ranges that may send inbound calls, besides `uri`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub accept_from: Option<Vec<String>>,
     /// Codecs to offer, best first; absent: pcma, pcmu.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub codecs: Option<Vec<String>>,
@@ -4670,6 +5241,43 @@ pub struct UserWritten {
     pub resource: UserResource,
 }
 
+/// A message that a caller left.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Voicemail {
+    pub application: String,
+    pub called: String,
+    /// Empty if withheld. A masked number is shown in full only with the scope `numbers:read`.
+    pub caller: String,
+    #[serde(rename = "conversationId")]
+    pub conversation_id: String,
+    #[serde(rename = "createdAt")]
+    pub created_at: String,
+    #[serde(rename = "durationMs")]
+    pub duration_ms: u64,
+    pub flow: String,
+    /// Absent while it is unheard.
+    #[serde(rename = "heardAt", skip_serializing_if = "Option::is_none")]
+    pub heard_at: Option<String>,
+    #[serde(rename = "recordingId")]
+    pub recording_id: String,
+    pub step: String,
+    /// A signed link to the audio, which expires.
+    pub url: String,
+}
+
+/// A page of the inbox.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct VoicemailPage {
+    /// Absent on the last page.
+    #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
+    pub next_cursor: Option<String>,
+    /// The number of unheard messages in the whole inbox.
+    pub unheard: i64,
+    pub voicemails: Vec<Voicemail>,
+}
+
 /// Takes a message after a tone. It is kept and told as a recording.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -4682,6 +5290,23 @@ pub struct VoicemailStepDocument {
     pub next: Option<String>,
     /// What is said before the tone.
     pub say: Vec<SayDocument>,
+}
+
+/// A message's new state.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct VoicemailUpdate {
+    pub heard: bool,
+}
+
+/// The live state of the contact centre.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Wallboard {
+    /// By number.
+    pub agents: Vec<AgentState>,
+    /// By name.
+    pub queues: Vec<QueueState>,
 }
 
 /// The zone of numbers.

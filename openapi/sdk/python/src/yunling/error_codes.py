@@ -292,6 +292,30 @@ ERROR_CODES = {
         "conversation_elsewhere",
         {"zh": ("会话在其他节点上进行", "向发起该会话的节点发送请求"), "en": ("The conversation runs on another node", "Send the request to the node that took the call")},
     ),
+    "22010": (
+        "agent_signed_off",
+        {"zh": ("坐席未登入", "请先登入"), "en": ("The agent is not signed in", "Sign in first")},
+    ),
+    "22011": (
+        "agent_in_call",
+        {"zh": ("坐席正在通话", "请在通话结束后重试"), "en": ("The agent is on a call", "Retry after the call ends")},
+    ),
+    "22012": (
+        "no_call",
+        {"zh": ("坐席当前没有通话", "请在通话中执行此操作"), "en": ("The agent has no call", "Use this operation during a call")},
+    ),
+    "22013": (
+        "invalid_call_state",
+        {"zh": ("当前通话状态不支持此操作", "请查看最近的呼叫事件后重试"), "en": ("The call state does not allow this operation", "Check the latest call event, then retry")},
+    ),
+    "22014": (
+        "phone_unavailable",
+        {"zh": ("坐席话机不可用", "请注册话机，或为坐席配置 pstn_number"), "en": ("The agent's phone is not available", "Register the phone, or set the agent's pstn_number")},
+    ),
+    "22015": (
+        "target_unavailable",
+        {"zh": ("目标不存在或当前不可用", "请选择其他坐席、队列或流程"), "en": ("The target does not exist or is not available", "Choose another agent, queue or flow")},
+    ),
     "30001": (
         "all_trunks_down",
         {"zh": ("所有可用线路均已中断", "稍后重试；平台运营方已收到告警"), "en": ("Every trunk that may be used is down", "Try again later; the operator has been alerted")},

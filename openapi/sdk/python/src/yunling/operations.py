@@ -404,6 +404,36 @@ class Operations:
             f"/api/v1/accounts/{part(account)}/detach",
         )
 
+    def get_agent_state(
+        self,
+        agent_no: str,
+    ) -> t.AgentState:
+        """Get an agent's state
+
+        Scope `calls:read`.
+        """
+        return self._transport.json(
+            "GET",
+            f"/api/v1/agent-states/{part(agent_no)}",
+        )
+
+    def perform_agent_action(
+        self,
+        agent_no: str,
+        body: t.AgentAction,
+    ) -> t.AgentActionResult:
+        """Perform an agent operation
+
+        Does what the PhoneKit function of the same name does. Events go to the agent's pages and to
+        the application's `agent_url`. A user acts only as their own agent; a supervisor may also
+        change another agent's status. Scope `calls:dial`.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/agent-states/{part(agent_no)}/actions",
+            json=body,
+        )
+
     def list_agents(
         self,
         *,
@@ -491,6 +521,31 @@ class Operations:
         return self._transport.json(
             "POST",
             f"/api/v1/agents/{part(agent_number)}/detach",
+        )
+
+    def list_agent_history(
+        self,
+        agent_number: str,
+        *,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.AgentPeriod, t.AgentHistory]:
+        """List an agent's state history
+
+        Newest first. The agent was signed off between periods. Needs the scope `calls:read`.
+
+        :param since: Only periods that lasted beyond this time (RFC 3339).
+        :param until: Only periods that began before this time (RFC 3339).
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "periods",
+            "GET",
+            f"/api/v1/agents/{part(agent_number)}/history",
+            query={"since": since, "until": until, "limit": limit, "cursor": cursor},
         )
 
     def list_api_keys(
@@ -1225,6 +1280,9 @@ class Operations:
         until: datetime | str | None = None,
         limit: int | None = None,
         cursor: str | None = None,
+        call_type: t.CallType | None = None,
+        agent: str | None = None,
+        queue: str | None = None,
     ) -> Pages[t.Call, t.CallPage]:
         """List call records
 
@@ -1234,18 +1292,21 @@ class Operations:
         :param application: Of this application.
         :param request_id: Of this request.
         :param to: To this number, in any form.
-        :param from_: With this line number shown, in any form.
+        :param from_: With this caller ID, or from this inbound caller, in any form.
         :param result: 0 answered, 1 not.
         :param since: Begun at this time or later (RFC 3339).
         :param until: Begun before this time (RFC 3339).
         :param limit: The most rows to give, 1 to 500.
         :param cursor: The `nextCursor` of the page before.
+        :param call_type: Of this call type. Not indexed: combine it with a time range.
+        :param agent: Legs of the agent with this number.
+        :param queue: Legs that came through this queue.
         """
         return self._transport.pages(
             "calls",
             "GET",
             "/api/v1/calls",
-            query={"application": application, "requestId": request_id, "to": to, "from": from_, "result": result, "since": since, "until": until, "limit": limit, "cursor": cursor},
+            query={"application": application, "requestId": request_id, "to": to, "from": from_, "result": result, "since": since, "until": until, "limit": limit, "cursor": cursor, "callType": call_type, "agent": agent, "queue": queue},
         )
 
     def get_call(
@@ -1911,6 +1972,36 @@ class Operations:
             f"/api/v1/do-not-call/{part(number)}",
         )
 
+    def simulate_flow(
+        self,
+        body: t.FlowSimulationRequest,
+    ) -> t.FlowSimulation:
+        """Simulate a call through a flow
+
+        Runs a stored or draft flow until it needs another input. To continue, send the request again
+        with that input added. Makes no call and no HTTP request. Needs the scope `settings:read`.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/flow-simulations",
+            json=body,
+        )
+
+    def validate_flow(
+        self,
+        body: t.FlowDraft,
+    ) -> t.FlowValidation:
+        """Validate a flow
+
+        Lists a draft's problems, including unknown references and routing loops, without saving it.
+        Type errors come first, one per step. Needs the scope `settings:read`.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/flow-validations",
+            json=body,
+        )
+
     def list_flows(
         self,
         *,
@@ -1998,6 +2089,41 @@ class Operations:
         return self._transport.json(
             "POST",
             f"/api/v1/flows/{part(flow)}/detach",
+        )
+
+    def roll_back_flow(
+        self,
+        flow: str,
+        body: t.FlowRollback,
+        *,
+        if_match: int | str | None = None,
+    ) -> t.FlowVersion:
+        """Roll back a flow
+
+        Validates an earlier document and saves it as a new version. Calls in progress keep their
+        version. Needs the scope `settings:write`.
+
+        :param if_match: Roll back only if this is the current version.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/flows/{part(flow)}/rollback",
+            json=body,
+            headers={"If-Match": if_match},
+        )
+
+    def list_flow_versions(
+        self,
+        flow: str,
+    ) -> Pages[t.FlowVersion, t.FlowVersionList]:
+        """List a flow's versions
+
+        The last 50 versions with their documents. Needs the scope `settings:read`.
+        """
+        return self._transport.pages(
+            "versions",
+            "GET",
+            f"/api/v1/flows/{part(flow)}/versions",
         )
 
     def list_inbound_numbers(
@@ -2297,6 +2423,18 @@ class Operations:
             "/api/v1/me",
         )
 
+    def mint_agent_token(
+        self,
+    ) -> t.AgentToken:
+        """Get a PhoneKit token for my agent
+
+        For the agent whose `user` is the signed-in user.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/me/agent-token",
+        )
+
     def change_my_password(
         self,
         body: t.NewPassword,
@@ -2502,6 +2640,53 @@ class Operations:
             "/api/v1/prompt-packs",
         )
 
+    def get_queue_calls(
+        self,
+    ) -> t.QueueCalls:
+        """List pending queue calls
+
+        Includes promised call-backs. Scope `calls:read`.
+        """
+        return self._transport.json(
+            "GET",
+            "/api/v1/queue-calls",
+        )
+
+    def create_queue_call(
+        self,
+        body: t.NewQueueCall,
+        *,
+        idempotency_key: str | None = None,
+    ) -> t.AcceptedQueueCall:
+        """Dial a customer into a queue
+
+        The customer is dialled once, when the queue is open, an agent is free and no caller waits.
+        A queue holds at most 10,000 such calls, for up to 10 days. Scope `calls:dial`.
+
+        :param idempotency_key: Repeated with the same key, even by another process, it
+            creates nothing twice. One is made up where none is given.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/queue-calls",
+            json=body,
+            creates=True,
+            idempotency_key=idempotency_key,
+        )
+
+    def cancel_queue_call(
+        self,
+        queue_call_id: str,
+    ) -> None:
+        """Cancel a queue call
+
+        Works until the customer is dialled. No CDR is written. Scope `calls:dial`.
+        """
+        return self._transport.json(
+            "DELETE",
+            f"/api/v1/queue-calls/{part(queue_call_id)}",
+        )
+
     def list_queues(
         self,
         *,
@@ -2649,6 +2834,91 @@ class Operations:
             "GET",
             f"/api/v1/recordings/{part(recording_id)}/audio",
             headers={"Range": range},
+        )
+
+    def get_agent_report(
+        self,
+        *,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+    ) -> t.AgentReport:
+        """Get the agent report
+
+        Calls, handle time and time in each activity, for up to 366 days. Needs the scope `calls:read`.
+
+        :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        :param until: The exclusive end (RFC 3339). Default: now.
+        """
+        return self._transport.json(
+            "GET",
+            "/api/v1/reports/agents",
+            query={"since": since, "until": until},
+        )
+
+    def download_agent_report(
+        self,
+        *,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+    ) -> Answer:
+        """Download the agent report
+
+        The agent report as CSV, with the same limit. Needs the scope `calls:read`.
+
+        :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        :param until: The exclusive end (RFC 3339). Default: now.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/reports/agents.csv",
+            query={"since": since, "until": until},
+        )
+
+    def get_queue_report(
+        self,
+        *,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+        interval: t.ReportInterval | None = None,
+        queue: str | None = None,
+    ) -> t.QueueReport:
+        """Get the queue report
+
+        Service level, abandon rate and handle time by queue and interval. Covers up to 366 days by
+        day, and 31 days otherwise. Needs the scope `calls:read`.
+
+        :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        :param until: The exclusive end (RFC 3339). Default: now.
+        :param interval: Default: `hour`.
+        :param queue: Only this queue.
+        """
+        return self._transport.json(
+            "GET",
+            "/api/v1/reports/queues",
+            query={"since": since, "until": until, "interval": interval, "queue": queue},
+        )
+
+    def download_queue_report(
+        self,
+        *,
+        since: datetime | str | None = None,
+        until: datetime | str | None = None,
+        interval: t.ReportInterval | None = None,
+        queue: str | None = None,
+    ) -> Answer:
+        """Download the queue report
+
+        The queue report as CSV, with the same limits. Needs the scope `calls:read`.
+
+        :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
+        :param until: The exclusive end (RFC 3339). Default: now.
+        :param interval: Default: `hour`.
+        :param queue: Only this queue.
+        """
+        return self._transport.file(
+            "GET",
+            "/api/v1/reports/queues.csv",
+            query={"since": since, "until": until, "interval": interval, "queue": queue},
         )
 
     def list_requests(
@@ -3387,4 +3657,66 @@ class Operations:
         return self._transport.json(
             "DELETE",
             f"/api/v1/users/{part(email)}/second-factor",
+        )
+
+    def list_voicemails(
+        self,
+        *,
+        unheard: bool | None = None,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.Voicemail, t.VoicemailPage]:
+        """List voicemail
+
+        Newest first. Needs the scope `recordings:read`.
+
+        :param unheard: Only unheard messages.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "voicemails",
+            "GET",
+            "/api/v1/voicemails",
+            query={"unheard": unheard, "limit": limit, "cursor": cursor},
+        )
+
+    def delete_voicemail(
+        self,
+        recording_id: str,
+    ) -> None:
+        """Delete a voicemail
+
+        Also deletes its audio. Needs the scope `settings:write`.
+        """
+        return self._transport.json(
+            "DELETE",
+            f"/api/v1/voicemails/{part(recording_id)}",
+        )
+
+    def update_voicemail(
+        self,
+        recording_id: str,
+        body: t.VoicemailUpdate,
+    ) -> t.Voicemail:
+        """Mark a voicemail as heard or unheard
+
+        The mark is shared by the account's users. Needs the scope `recordings:read`.
+        """
+        return self._transport.json(
+            "PUT",
+            f"/api/v1/voicemails/{part(recording_id)}",
+            json=body,
+        )
+
+    def get_wallboard(
+        self,
+    ) -> t.Wallboard:
+        """Get the wallboard
+
+        The live state of every queue and agent. Scope `calls:read`.
+        """
+        return self._transport.json(
+            "GET",
+            "/api/v1/wallboard",
         )

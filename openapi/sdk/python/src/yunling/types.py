@@ -25,6 +25,12 @@ class Acceptance(TypedDict):
     """What stands behind `#token=`."""
 
 
+class AcceptedQueueCall(TypedDict):
+    """A stored queue call."""
+    conversationSid: str
+    """The ID of the queue call, and of its conversation once it is dialled."""
+
+
 class AccountDocument(TypedDict):
     """A tenant. Only `sid` must be given; a token is minted where none is."""
     cdr_keep_days: NotRequired[int]
@@ -82,6 +88,8 @@ class AddCall(TypedDict):
     """The third party's number."""
     calleeCli: NotRequired[Union[str, float]]
     """The line number that it sees."""
+    calleeCliPool: NotRequired[Union[str, float]]
+    """Addition: the name of a caller-ID pool, instead of `calleeCli`."""
     calleeVoice: NotRequired[Union[str, float]]
     """What the third party alone hears after it has answered."""
     callerVoice: NotRequired[Union[str, float]]
@@ -106,6 +114,45 @@ class AddedDoNotCall(TypedDict):
     """False where it was there before."""
 
 
+class AgentAction(TypedDict):
+    """An operation, with the parameters that PhoneKit takes for it."""
+    action: str
+    """`login`, `logout`, `ready`, `pause`, `callOut`, `answer`, `hangup`, `bridge`, `holdCall`,
+    `retrieveCall`, `mute`, `unmute`, `transfer`, `consult`, `consultCancel`, `consultComplete`,
+    `conference`, `monitor`, `whisper`, `barge`, `sendDtmf` or `disposition`.
+    """
+    agentNo: NotRequired[str]
+    """The other agent, for `transfer`, `consult`, `monitor`, `whisper` and `barge`."""
+    appSid: NotRequired[str]
+    """Default: the application that the agent signed in to, else their first."""
+    digits: NotRequired[str]
+    """For `sendDtmf`: 1 to 32 of `0`-`9`, `*` and `#`."""
+    disposition: NotRequired[str]
+    """For `disposition`: one of the queue's `dispositions`."""
+    flow: NotRequired[str]
+    """A flow, for `transfer`."""
+    number: NotRequired[str]
+    """An outside number, for `transfer` and `consult`."""
+    pauseCause: NotRequired[str]
+    """For `pause`: at most 64 characters."""
+    phoneType: NotRequired[str]
+    """For `login`: `1` SIP, `2` PSTN, `3` WebPhone. Default: the agent's `phone`."""
+    queue: NotRequired[str]
+    """A queue, for `transfer`."""
+    userData: NotRequired[str]
+    """For `callOut`: at most 256 bytes."""
+    userNumber: NotRequired[str]
+    """For `callOut`: the number to call."""
+    workStatus: NotRequired[str]
+    """For `login`: `1` ready (default), `2` paused."""
+
+
+class AgentActionResult(TypedDict):
+    """An accepted operation."""
+    conversationSid: NotRequired[str]
+    """The new conversation, for `callOut`."""
+
+
 class AgentDocument(TypedDict):
     """Somebody who talks to callers."""
     applications: NotRequired[list[str]]
@@ -114,6 +161,8 @@ class AgentDocument(TypedDict):
     """Whether his telephone answers by itself, after a tone; absent: it rings."""
     caller_id: NotRequired[str]
     """The caller ID that callees see when he calls; absent: the application's first."""
+    caller_id_pool: NotRequired[str]
+    """A pool to choose the caller ID from. Takes precedence over `caller_id`."""
     name: NotRequired[str]
     """For people."""
     number: str
@@ -136,6 +185,32 @@ class AgentDocument(TypedDict):
     """The console's user who is this agent, and needs no other password."""
 
 
+class AgentHistory(TypedDict):
+    """A page of an agent's periods."""
+    nextCursor: NotRequired[str]
+    """Absent on the last page."""
+    periods: list[AgentPeriod]
+
+
+class AgentPeriod(TypedDict):
+    """Time that an agent spent in one activity."""
+    activity: str
+    """`ready`, `paused`, `ringing`, `talking` or `wrap_up`."""
+    durationMs: int
+    endedAt: NotRequired[str]
+    """Absent for the current period."""
+    pauseCause: NotRequired[str]
+    startedAt: str
+
+
+class AgentReport(TypedDict):
+    """The agents who were signed in or had calls."""
+    agents: list[AgentSummary]
+    since: str
+    until: str
+    zone: str
+
+
 class AgentResource(TypedDict):
     document: AgentDocument
     key: str
@@ -153,6 +228,62 @@ class AgentResources(TypedDict):
     nextCursor: NotRequired[str]
     """Where the next page begins; absent on the last one."""
     resources: list[AgentResource]
+
+
+class AgentState(TypedDict):
+    """An agent's live state."""
+    activity: str
+    """`signed_off`, `ready`, `paused`, `ringing`, `talking` or `wrap_up`."""
+    agentNo: str
+    """The agent's number."""
+    callsToday: int
+    """Calls connected today."""
+    conversationId: NotRequired[str]
+    """The current call."""
+    isSignedIn: bool
+    """False also for an agent who is reached off duty."""
+    isSipRegistered: bool
+    """Whether a SIP phone is registered."""
+    name: NotRequired[str]
+    """The agent's name."""
+    pauseCause: NotRequired[str]
+    """Present while the agent is paused."""
+    phoneType: NotRequired[str]
+    """The phone that a call would ring: `1` SIP, `2` PSTN, `3` WebPhone. Absent if none can be
+    reached.
+    """
+    queues: list[str]
+    """The agent's queues."""
+    since: str
+    """When the activity began, RFC 3339."""
+
+
+class AgentSummary(TypedDict):
+    """One agent's figures."""
+    activityMs: dict[str, int]
+    """The time spent `ready`, `paused`, `ringing`, `talking` and in `wrap_up`."""
+    agentNo: str
+    averageHandleMs: NotRequired[int]
+    calls: int
+    """Finished calls that the agent took or placed."""
+    holdMs: int
+    missed: int
+    """Offers that rang out or were declined."""
+    name: NotRequired[str]
+    queueCalls: int
+    """Answered queue visits. Talk, hold, wrap-up and handle time cover these."""
+    talkMs: int
+    wrapUpMs: int
+
+
+class AgentToken(TypedDict):
+    """Parameters for PhoneKit's `initial`."""
+    agentNo: str
+    """The agent's number."""
+    appSid: str
+    """The application."""
+    token: str
+    """Valid for a day, while the user stays signed in."""
 
 
 class AgentWritten(TypedDict):
@@ -192,18 +323,24 @@ class ApiKeyList(TypedDict):
 
 class ApplicationDocument(TypedDict):
     """One application of an account. Only `sid` must be given; a webhook secret is minted where none is."""
+    agent_url: NotRequired[str]
+    """Receives agents' status and call events. Default: none are sent."""
     answerime: NotRequired[bool]
     """Whether result callbacks carry the sample's misprinted `answerime` too; absent: no."""
     cdr_url: NotRequired[str]
     """Where call records of click-to-call go by default."""
     destinations: NotRequired[list[Literal["mobile", "landline", "toll_free400", "toll_free800", "short", "foreign"]]]
     """Classes of numbers that it may call; absent: mobiles and landlines."""
+    inbound_url: NotRequired[str]
+    """Asked where to send a call to an inbound number that has no `to`."""
     name: NotRequired[str]
     """For people."""
     notice_url: NotRequired[str]
     """Where result callbacks of notices and captchas go; absent: there are none."""
     origins: NotRequired[list[str]]
     """Origins of the web pages that may dial with browser tokens; absent: none."""
+    record_agent_calls: NotRequired[bool]
+    """Whether to record forwarded calls and agent calls outside queues. Default: true."""
     recording_keep_days: NotRequired[int]
     """How long recordings are kept, days; absent: as the node says."""
     recording_link_s: NotRequired[int]
@@ -378,6 +515,8 @@ BatchNoticeRequest = TypedDict(
         # The line number that the callees see. Absent: the account's first one that the application
         # may show.
         "from": 'NotRequired[Union[str, float]]',
+        # Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
+        "fromPool": 'NotRequired[Union[str, float]]',
         # Addition: the language of contents that name none.
         "lang": 'NotRequired[Lang]',
         # The key by which the listener hears it again; 10 plays in all at most.
@@ -424,6 +563,8 @@ class BrowserToken(TypedDict):
 Call = TypedDict(
     "Call",
     {
+        # The agent on this leg.
+        "agentNo": 'NotRequired[str]',
         "answeredAt": 'NotRequired[str]',
         # The appid.
         "application": 'str',
@@ -444,6 +585,8 @@ Call = TypedDict(
         "inputKey": 'NotRequired[str]',
         # The Q.850 cause, where the network gave one.
         "q850": 'NotRequired[int]',
+        # The queue that the call came through.
+        "queue": 'NotRequired[str]',
         # 1 not answered in time, 2 any other failure.
         "reason": 'NotRequired[int]',
         "requestId": 'str',
@@ -451,6 +594,9 @@ Call = TypedDict(
         "result": 'NotRequired[int]',
         # The first 180 or 183.
         "ringAt": 'NotRequired[str]',
+        # In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
+        # (only rung or consulted) or `supervisor`.
+        "role": 'NotRequired[str]',
         # The rule of the gate that decided.
         "rule": 'NotRequired[str]',
         # The final SIP status.
@@ -561,7 +707,7 @@ class CallDetailRecord(TypedDict):
     byeType: str
     """How a click-to-call conversation ended, `0` to `5`."""
     callType: str
-    """`notice`, `captcha`, `batch` or `click`."""
+    """`notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`."""
     cdrs: list[CallDetailLeg]
     """Its legs, newest first."""
     conversationSid: str
@@ -995,6 +1141,8 @@ CaptchaRequest = TypedDict(
         # The line number that the callee sees. Absent: the account's first one that the application
         # may show.
         "from": 'NotRequired[Union[str, float]]',
+        # Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
+        "fromPool": 'NotRequired[Union[str, float]]',
         # The language that it is spelled in.
         "lang": 'NotRequired[Lang]',
         # Addition: as `cdrUrl`, for status callbacks.
@@ -1204,6 +1352,8 @@ class Click2Call(TypedDict):
     """The number that the caller is connected to."""
     calleeCli: NotRequired[Union[str, float]]
     """The line number that the callee sees; absent: as above."""
+    calleeCliPool: NotRequired[Union[str, float]]
+    """Addition: the name of a caller-ID pool, instead of `calleeCli`."""
     calleeVoice: NotRequired[Union[str, float]]
     """What the callee alone hears after it has answered, before the two are connected."""
     caller: Union[str, float]
@@ -1214,6 +1364,8 @@ class Click2Call(TypedDict):
     """The line number that the caller sees. Absent: the account's first one that the application may
     show.
     """
+    callerCliPool: NotRequired[Union[str, float]]
+    """Addition: the name of a caller-ID pool, instead of `callerCli`."""
     callerVoice: NotRequired[Union[str, float]]
     """What the caller alone hears meanwhile."""
     cdrUrl: NotRequired[Union[str, float]]
@@ -1585,7 +1737,7 @@ class FailedConversation(TypedDict):
     at: str
     conversationId: str
     kind: str
-    """`notice`, `captcha`, `batch`, `campaign` or `click`."""
+    """`notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`."""
     reason: Bilingual
     to: str
     """Who was not reached."""
@@ -1621,6 +1773,44 @@ class FlowDocument(TypedDict):
     """For people."""
 
 
+class FlowDraft(TypedDict):
+    """A flow to validate."""
+    document: Any
+    """A `FlowDocument`, which may be invalid."""
+
+
+class FlowEvent(TypedDict):
+    """An event of a simulated call."""
+    detail: NotRequired[str]
+    """The key, target or cause."""
+    flow: str
+    say: NotRequired[list[FlowSpeech]]
+    step: str
+    type: str
+    """`step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `queue`, `queue_left`,
+    `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
+    """
+
+
+class FlowInput(TypedDict):
+    """What happens next. Give exactly one field."""
+    fail: NotRequired[str]
+    """`error` for an `ask`; `no_answer` for a transfer; `full`, `late` or `nobody` for a queue."""
+    keys: NotRequired[str]
+    """Keys, pressed without waiting for prompts between them."""
+    reply: NotRequired[Any]
+    """The reply to an `ask` step: `{"next": "step", "keep": {"name": "value"}}`."""
+    timeout: NotRequired[bool]
+    """The caller presses nothing."""
+
+
+class FlowProblem(TypedDict):
+    """An invalid field of a flow."""
+    field: str
+    """Its path, such as `steps.welcome.play.next`; empty for the whole document."""
+    message: str
+
+
 class FlowResource(TypedDict):
     document: FlowDocument
     key: str
@@ -1638,6 +1828,66 @@ class FlowResources(TypedDict):
     nextCursor: NotRequired[str]
     """Where the next page begins; absent on the last one."""
     resources: list[FlowResource]
+
+
+class FlowRollback(TypedDict):
+    """The version to restore."""
+    version: int
+
+
+class FlowSimulation(TypedDict):
+    """Where a simulated call is, and how it got there."""
+    events: list[FlowEvent]
+    flow: str
+    state: str
+    """`keys`, `ask`, `queue`, `transfer`, `voicemail` or `ended`."""
+    step: str
+    target: NotRequired[str]
+    """The URL, queue, agent or number that the call waits for."""
+    variables: dict[str, str]
+
+
+class FlowSimulationRequest(TypedDict):
+    """A call to simulate. Give either `flow` or `document`."""
+    at: NotRequired[str]
+    """The time of the call (RFC 3339). Default: now."""
+    called: NotRequired[str]
+    """The number that was dialled."""
+    caller: NotRequired[str]
+    """The caller's number. Default: withheld."""
+    document: NotRequired[Any]
+    """A draft `FlowDocument`."""
+    flow: NotRequired[str]
+    """The name of a stored flow."""
+    inputs: NotRequired[list[FlowInput]]
+    """At most 200."""
+
+
+class FlowSpeech(TypedDict):
+    """An item that the caller hears, with its variables filled in."""
+    content: str
+    lang: str
+    type: str
+
+
+class FlowValidation(TypedDict):
+    """The result of a validation."""
+    problems: list[FlowProblem]
+    """Empty if the flow is valid."""
+
+
+class FlowVersion(TypedDict):
+    """A flow as it was saved."""
+    createdAt: str
+    document: Any
+    """A `FlowDocument`."""
+    version: int
+
+
+class FlowVersionList(TypedDict):
+    """A flow's versions."""
+    versions: list[FlowVersion]
+    """Newest first."""
 
 
 class FlowWritten(TypedDict):
@@ -1686,6 +1936,10 @@ class InboundNumberDocument(TypedDict):
     """A number under which an account can be called (a DID)."""
     application: str
     """Whose callbacks tell of its calls, and whose call records they are."""
+    caller_id_pool: NotRequired[str]
+    """A pool to choose the caller ID of outgoing legs from. Default: show this number."""
+    mask_numbers: NotRequired[bool]
+    """Whether to mask callers' numbers in callbacks, events and records. Default: false."""
     name: NotRequired[str]
     """For people: `Hotline`."""
     number: str
@@ -1830,9 +2084,9 @@ LiveConversation = TypedDict(
     {
         "applicationSid": 'str',
         "conversationId": 'str',
-        # Of a click the caller, else the line number shown.
+        # The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
         "from": 'NotRequired[str]',
-        # `notice`, `captcha`, `batch`, `campaign` or `click`.
+        # `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
         "kind": 'str',
         # The node that carries it.
         "node": 'NotRequired[str]',
@@ -2064,6 +2318,8 @@ class NewApiKey(TypedDict):
 
 class NewBrowserToken(TypedDict):
     """What a token is to allow. Every field may be left out."""
+    agentNo: NotRequired[str]
+    """Lets the page pass the token to PhoneKit as this agent, in place of `pwd`."""
     caller: NotRequired[str]
     """The only number that the page may call from."""
     subject: NotRequired[str]
@@ -2088,9 +2344,10 @@ class NewCampaign(TypedDict):
     """URL for result callbacks. By default, the application's current `notice_url`. In an update, omit
     it to keep it, or send an empty string to return to the default.
     """
-    contents: list[CampaignContent]
+    contents: NotRequired[list[CampaignContent]]
     """What is said, as of a notice; `{name}` in a `content` stands for the column `name` of the
     list.
+    Required unless `queue` is set.
     """
     cron: NotRequired[str]
     """Makes it a recurring campaign: minute, hour, day of the month, month, day of the week, in the
@@ -2112,6 +2369,10 @@ class NewCampaign(TypedDict):
     """The language of contents that name none: `zh` or `en`."""
     name: str
     """For people."""
+    queue: NotRequired[str]
+    """Connects customers who answer to this queue, dialling one customer per free agent. `contents` is
+    then an optional greeting, played once.
+    """
     repeatkey: NotRequired[str]
     """The key that asks for a replay."""
     retries: NotRequired[list[CampaignRetry]]
@@ -2153,6 +2414,26 @@ class NewPassword(TypedDict):
     """The one that you have."""
     new: str
     """The one that you want, 8 to 256 characters."""
+
+
+# A customer to dial when an agent is free.
+NewQueueCall = TypedDict(
+    "NewQueueCall",
+    {
+        # The application.
+        "appSid": 'str',
+        # The caller ID. Default: the application's first.
+        "from": 'NotRequired[str]',
+        # A pool to choose the caller ID from.
+        "fromPool": 'NotRequired[str]',
+        # The queue.
+        "queue": 'str',
+        # The customer's number.
+        "to": 'str',
+        # Returned in events and the CDR. At most 256 bytes.
+        "userData": 'NotRequired[str]',
+    },
+)
 
 
 class NodeStatus(TypedDict):
@@ -2249,6 +2530,8 @@ NoticeRequest = TypedDict(
         # The line number that the callee sees. Absent: the account's first one that the application
         # may show.
         "from": 'NotRequired[Union[str, float]]',
+        # Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
+        "fromPool": 'NotRequired[Union[str, float]]',
         # Addition: the language of contents that name none.
         "lang": 'NotRequired[Lang]',
         # The key by which the listener hears it again; 10 plays in all at most.
@@ -2401,6 +2684,28 @@ class Provider(TypedDict):
     """For the button."""
 
 
+class QueueCall(TypedDict):
+    """A customer who has not been reached yet."""
+    id: str
+    """The queue call's ID."""
+    isCallBack: bool
+    """Whether the customer asked for the call."""
+    queue: str
+    """The queue."""
+    queuedAt: str
+    """Its place in the queue, RFC 3339."""
+    to: str
+    """The customer's number."""
+    tries: int
+    """How often it was dialled."""
+
+
+class QueueCalls(TypedDict):
+    """The pending queue calls."""
+    calls: list[QueueCall]
+    """Oldest first."""
+
+
 class QueueDocument(TypedDict):
     """Where callers wait for an agent. Who takes its calls stands with the agents."""
     agent_hears: NotRequired[list[SayDocument]]
@@ -2457,6 +2762,51 @@ class QueueDocument(TypedDict):
     """How long an agent has for the rest of the work after a call before the next one comes, seconds; absent: 0."""
 
 
+class QueueInterval(TypedDict):
+    """The visits that began in one interval."""
+    metrics: QueueMetrics
+    start: str
+    """With the offset of the account's zone."""
+
+
+class QueueMetrics(TypedDict):
+    """Figures for queue visits. The base of both ratios is `offered` minus `shortAbandoned`,
+    `callBacks` and `closed`. A ratio or average of no visits is null.
+    """
+    abandonRate: NotRequired[float]
+    """From 0 to 1, without short abandons."""
+    abandoned: int
+    answered: int
+    answeredInTarget: int
+    """Answered within the queue's `service_level.within_s`."""
+    averageHandleMs: NotRequired[int]
+    """Talk, hold and wrap-up time per answered visit."""
+    averageSpeedOfAnswerMs: NotRequired[int]
+    callBacks: int
+    closed: int
+    """The part of `diverted` that found the queue closed."""
+    diverted: int
+    holdMs: int
+    maxWaitMs: int
+    offered: int
+    """The sum of `answered`, `abandoned`, `diverted` and `callBacks`."""
+    serviceLevel: NotRequired[float]
+    """From 0 to 1."""
+    shortAbandoned: int
+    """The part of `abandoned` that waited under 5 seconds."""
+    talkMs: int
+    wrapUpMs: int
+
+
+class QueueReport(TypedDict):
+    """The queues that had calls."""
+    queues: list[QueueSummary]
+    since: str
+    total: QueueMetrics
+    until: str
+    zone: str
+
+
 class QueueResource(TypedDict):
     document: QueueDocument
     key: str
@@ -2476,6 +2826,26 @@ class QueueResources(TypedDict):
     resources: list[QueueResource]
 
 
+class QueueState(TypedDict):
+    """A queue's live state."""
+    free: int
+    """Agents who can take a call now."""
+    isOpen: bool
+    """Whether its schedule is open."""
+    longestWaitS: int
+    """The longest current wait, in seconds."""
+    name: str
+    """The queue's name."""
+    onDuty: int
+    """Agents who are signed in or reached off duty."""
+    title: NotRequired[str]
+    """The queue's title."""
+    toDial: int
+    """Call-backs and queue calls that are not connected yet."""
+    waiting: int
+    """Callers on the line, including those for whom a phone rings."""
+
+
 class QueueStepDocument(TypedDict):
     """Lets the caller wait for an agent."""
     otherwise: NotRequired[str]
@@ -2486,6 +2856,20 @@ class QueueStepDocument(TypedDict):
     """The queue."""
     skills: NotRequired[dict[str, int]]
     """What the agent has to know besides what the queue asks for, each with how well at least."""
+
+
+class QueueSummary(TypedDict):
+    """One queue's figures."""
+    dispositions: dict[str, int]
+    """The number of visits with each disposition."""
+    intervals: list[QueueInterval]
+    """The intervals that had calls, oldest first."""
+    queue: str
+    targetPercent: NotRequired[int]
+    """The current service-level target; absent for a deleted queue."""
+    targetWithinS: NotRequired[int]
+    title: NotRequired[str]
+    total: QueueMetrics
 
 
 class QueueWritten(TypedDict):
@@ -2848,10 +3232,10 @@ TimelineHead = TypedDict(
     {
         "applicationSid": 'str',
         "endedAt": 'NotRequired[str]',
-        # Of a click the caller, else the line number shown.
+        # The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
         "from": 'NotRequired[str]',
         "id": 'str',
-        # `notice`, `captcha`, `batch`, `campaign` or `click`.
+        # `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
         "kind": 'str',
         # Why it failed.
         "reason": 'NotRequired[Bilingual]',
@@ -2872,13 +3256,15 @@ TimelineHead = TypedDict(
 
 class TimelineLeg(TypedDict):
     """One party's leg."""
+    agentNo: NotRequired[str]
+    """The agent on this leg."""
     answeredAt: NotRequired[str]
     callId: str
     endedAt: NotRequired[str]
     leg: int
     """Its place in the conversation, from 0."""
     line: NotRequired[str]
-    """The line number shown to it."""
+    """The caller ID shown; on an incoming leg, the caller's number."""
     number: str
     outcome: NotRequired[str]
     """Once it is over: `completed`, `no-answer`, `time-out` or `failed`."""
@@ -2886,9 +3272,15 @@ class TimelineLeg(TypedDict):
     """`caller`, `callee` or `third_party`."""
     quality: NotRequired[MediaQuality]
     """What its media were like, once it is over and where any flowed."""
+    queue: NotRequired[str]
+    """The queue that the call came through."""
     reason: NotRequired[Bilingual]
     """Why it was not answered."""
     ringAt: NotRequired[str]
+    role: NotRequired[str]
+    """In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
+    (only rung or consulted) or `supervisor`.
+    """
     sipCode: NotRequired[int]
     """The final SIP status."""
     startedAt: NotRequired[str]
@@ -2968,6 +3360,8 @@ class TrunkCounts(TypedDict):
 
 class TrunkDocument(TypedDict):
     """A carrier peer. Only `name` and `uri` must be given."""
+    accept_from: NotRequired[list[str]]
+    """Further addresses or CIDR ranges that may send inbound calls, besides `uri`."""
     codecs: NotRequired[list[Literal["pcma", "pcmu"]]]
     """Codecs to offer, best first; absent: pcma, pcmu."""
     enabled: NotRequired[bool]
@@ -3177,6 +3571,33 @@ class UserWritten(TypedDict):
     resource: UserResource
 
 
+class Voicemail(TypedDict):
+    """A message that a caller left."""
+    application: str
+    called: str
+    caller: str
+    """Empty if withheld. A masked number is shown in full only with the scope `numbers:read`."""
+    conversationId: str
+    createdAt: str
+    durationMs: int
+    flow: str
+    heardAt: NotRequired[str]
+    """Absent while it is unheard."""
+    recordingId: str
+    step: str
+    url: str
+    """A signed link to the audio, which expires."""
+
+
+class VoicemailPage(TypedDict):
+    """A page of the inbox."""
+    nextCursor: NotRequired[str]
+    """Absent on the last page."""
+    unheard: int
+    """The number of unheard messages in the whole inbox."""
+    voicemails: list[Voicemail]
+
+
 class VoicemailStepDocument(TypedDict):
     """Takes a message after a tone. It is kept and told as a recording."""
     max_s: NotRequired[int]
@@ -3187,12 +3608,44 @@ class VoicemailStepDocument(TypedDict):
     """What is said before the tone."""
 
 
+class VoicemailUpdate(TypedDict):
+    """A message's new state."""
+    heard: bool
+
+
+class Wallboard(TypedDict):
+    """The live state of the contact centre."""
+    agents: list[AgentState]
+    """By number."""
+    queues: list[QueueState]
+    """By name."""
+
+
 class ZoneOfPrefix(TypedDict):
     """The zone of numbers."""
     prefix: str
     """Their beginning, such as `+1212` or `0991`."""
     zone: str
     """IANA name."""
+
+
+class AgentEventCallback(TypedDict):
+    accountSid: str
+    """The account."""
+    agentNo: NotRequired[str]
+    """The agent."""
+    conversationSid: NotRequired[str]
+    """The conversation, for call events."""
+    eventName: NotRequired[str]
+    """What happened, for status and call events."""
+    seq: str
+    """Orders the events of one stream."""
+    stream: NotRequired[str]
+    """The agent's event stream. A new stream restarts `seq`."""
+    type: str
+    """`cti.` and the name of the CTI event, such as `cti.status` or `cti.call`."""
+    workStatus: NotRequired[str]
+    """The new status, for status events."""
 
 
 class CallRecordsAgainCallback(TypedDict):
@@ -3401,12 +3854,47 @@ class RecordingReadyCallback(TypedDict):
     """`recording.ready`"""
 
 
+VoicemailReceivedCallback = TypedDict(
+    "VoicemailReceivedCallback",
+    {
+        # The account.
+        "accountSid": 'str',
+        # The application.
+        "appSid": 'str',
+        # The conversation.
+        "conversationSid": 'str',
+        # The flow.
+        "flow": 'str',
+        # The caller: empty if withheld, masked if the inbound number has `mask_numbers`.
+        "from": 'str',
+        # Milliseconds that could not be written in time, and are silent in it.
+        "lostMs": 'str',
+        # The file's length.
+        "octets": 'str',
+        # Seconds.
+        "recordingDuration": 'str',
+        # The recording.
+        "recordingSid": 'str',
+        # A signed link that expires.
+        "recordingUrl": 'str',
+        # When the recording began, 14 digits in the account's zone.
+        "startTime": 'str',
+        # The voicemail step.
+        "step": 'str',
+        # The number that was dialled.
+        "to": 'str',
+        # `voicemail.received`
+        "type": 'str',
+    },
+)
+
+
 # Why a leg ended.
 CallCause = Literal["completed", "no-answer", "time-out", "failed"]
 
 
 # What was asked for.
-CallType = Literal["notice", "captcha", "batch", "click", "campaign"]
+CallType = Literal["notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue"]
 
 
 # Ends a conversation, in any state; the same again is answered the same.
@@ -3466,6 +3954,10 @@ class NewConversationClick2Call(Click2Call):
 
 # Who set a rule.
 PolicySource = Literal["account", "node", "nobody"]
+
+
+# The length of a report's intervals, in the account's zone.
+ReportInterval = Literal["half_hour", "hour", "day"]
 
 
 # What a call came to that is tried again.

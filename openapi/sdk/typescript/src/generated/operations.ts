@@ -422,6 +422,42 @@ export class Operations {
   }
 
   /**
+   * Get an agent's state
+   *
+   * Scope `calls:read`.
+   */
+  getAgentState(
+    agentNo: string,
+    options?: CallOptions,
+  ): Promise<t.AgentState> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/agent-states/${part(agentNo)}`,
+      options,
+    });
+  }
+
+  /**
+   * Perform an agent operation
+   *
+   * Does what the PhoneKit function of the same name does. Events go to the agent's pages and to
+   * the application's `agent_url`. A user acts only as their own agent; a supervisor may also
+   * change another agent's status. Scope `calls:dial`.
+   */
+  performAgentAction(
+    agentNo: string,
+    body: t.AgentAction,
+    options?: CallOptions,
+  ): Promise<t.AgentActionResult> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/agent-states/${part(agentNo)}/actions`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
    * List agents
    *
    * An agent talks to callers: his telephones, the queues whose calls he takes, and what he knows.
@@ -523,6 +559,33 @@ export class Operations {
       path: () => `/api/v1/agents/${part(agentNumber)}/detach`,
       options,
     });
+  }
+
+  /**
+   * List an agent's state history
+   *
+   * Newest first. The agent was signed off between periods. Needs the scope `calls:read`.
+   */
+  listAgentHistory(
+    agentNumber: string,
+    parameters?: {
+      /** Only periods that lasted beyond this time (RFC 3339). */
+      since?: Date | string;
+      /** Only periods that began before this time (RFC 3339). */
+      until?: Date | string;
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.AgentPeriod, t.AgentHistory> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/agents/${part(agentNumber)}/history`,
+      parameters,
+      options,
+    }, "periods");
   }
 
   /**
@@ -1347,7 +1410,7 @@ export class Operations {
       requestId?: string;
       /** To this number, in any form. */
       to?: string;
-      /** With this line number shown, in any form. */
+      /** With this caller ID, or from this inbound caller, in any form. */
       from?: string;
       /** 0 answered, 1 not. */
       result?: number;
@@ -1359,6 +1422,12 @@ export class Operations {
       limit?: number;
       /** The `nextCursor` of the page before. */
       cursor?: string;
+      /** Of this call type. Not indexed: combine it with a time range. */
+      callType?: t.CallType;
+      /** Legs of the agent with this number. */
+      agent?: string;
+      /** Legs that came through this queue. */
+      queue?: string;
     },
     options?: CallOptions,
   ): Pages<t.Call, t.CallPage> {
@@ -2116,6 +2185,42 @@ export class Operations {
   }
 
   /**
+   * Simulate a call through a flow
+   *
+   * Runs a stored or draft flow until it needs another input. To continue, send the request again
+   * with that input added. Makes no call and no HTTP request. Needs the scope `settings:read`.
+   */
+  simulateFlow(
+    body: t.FlowSimulationRequest,
+    options?: CallOptions,
+  ): Promise<t.FlowSimulation> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/flow-simulations`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Validate a flow
+   *
+   * Lists a draft's problems, including unknown references and routing loops, without saving it.
+   * Type errors come first, one per step. Needs the scope `settings:read`.
+   */
+  validateFlow(
+    body: t.FlowDraft,
+    options?: CallOptions,
+  ): Promise<t.FlowValidation> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/flow-validations`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
    * List flows
    *
    * A flow is what callers go through first (IVR): steps that speak, ask and lead to one another. Steps that nobody comes to and rounds without an end are refused.
@@ -2217,6 +2322,47 @@ export class Operations {
       path: () => `/api/v1/flows/${part(flow)}/detach`,
       options,
     });
+  }
+
+  /**
+   * Roll back a flow
+   *
+   * Validates an earlier document and saves it as a new version. Calls in progress keep their
+   * version. Needs the scope `settings:write`.
+   */
+  rollBackFlow(
+    flow: string,
+    body: t.FlowRollback,
+    parameters?: {
+      /** Roll back only if this is the current version. */
+      ifMatch?: number | string;
+    },
+    options?: CallOptions,
+  ): Promise<t.FlowVersion> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/flows/${part(flow)}/rollback`,
+      json: body,
+      parameters,
+      headers: { ifMatch: "if-match" },
+      options,
+    });
+  }
+
+  /**
+   * List a flow's versions
+   *
+   * The last 50 versions with their documents. Needs the scope `settings:read`.
+   */
+  listFlowVersions(
+    flow: string,
+    options?: CallOptions,
+  ): Pages<t.FlowVersion, t.FlowVersionList> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/flows/${part(flow)}/versions`,
+      options,
+    }, "versions");
   }
 
   /**
@@ -2560,6 +2706,21 @@ export class Operations {
   }
 
   /**
+   * Get a PhoneKit token for my agent
+   *
+   * For the agent whose `user` is the signed-in user.
+   */
+  mintAgentToken(
+    options?: CallOptions,
+  ): Promise<t.AgentToken> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/me/agent-token`,
+      options,
+    });
+  }
+
+  /**
    * Change your password
    *
    * Your other sessions end.
@@ -2802,6 +2963,56 @@ export class Operations {
   }
 
   /**
+   * List pending queue calls
+   *
+   * Includes promised call-backs. Scope `calls:read`.
+   */
+  getQueueCalls(
+    options?: CallOptions,
+  ): Promise<t.QueueCalls> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/queue-calls`,
+      options,
+    });
+  }
+
+  /**
+   * Dial a customer into a queue
+   *
+   * The customer is dialled once, when the queue is open, an agent is free and no caller waits.
+   * A queue holds at most 10,000 such calls, for up to 10 days. Scope `calls:dial`.
+   */
+  createQueueCall(
+    body: t.NewQueueCall,
+    options?: CreateOptions,
+  ): Promise<t.AcceptedQueueCall> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/queue-calls`,
+      json: body,
+      creates: true,
+      options,
+    });
+  }
+
+  /**
+   * Cancel a queue call
+   *
+   * Works until the customer is dialled. No CDR is written. Scope `calls:dial`.
+   */
+  cancelQueueCall(
+    queueCallId: string,
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "DELETE",
+      path: () => `/api/v1/queue-calls/${part(queueCallId)}`,
+      options,
+    });
+  }
+
+  /**
    * List queues
    *
    * A queue is where callers wait for an agent: whom it asks first, what callers hear, how long they wait, and where they go then.
@@ -2970,6 +3181,103 @@ export class Operations {
       path: () => `/api/v1/recordings/${part(recordingId)}/audio`,
       parameters,
       headers: { range: "range" },
+      options,
+    });
+  }
+
+  /**
+   * Get the agent report
+   *
+   * Calls, handle time and time in each activity, for up to 366 days. Needs the scope `calls:read`.
+   */
+  getAgentReport(
+    parameters?: {
+      /** The start (RFC 3339). Default: midnight before `until`, in the account's zone. */
+      since?: Date | string;
+      /** The exclusive end (RFC 3339). Default: now. */
+      until?: Date | string;
+    },
+    options?: CallOptions,
+  ): Promise<t.AgentReport> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/reports/agents`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Download the agent report
+   *
+   * The agent report as CSV, with the same limit. Needs the scope `calls:read`.
+   */
+  downloadAgentReport(
+    parameters?: {
+      /** The start (RFC 3339). Default: midnight before `until`, in the account's zone. */
+      since?: Date | string;
+      /** The exclusive end (RFC 3339). Default: now. */
+      until?: Date | string;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/reports/agents.csv`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Get the queue report
+   *
+   * Service level, abandon rate and handle time by queue and interval. Covers up to 366 days by
+   * day, and 31 days otherwise. Needs the scope `calls:read`.
+   */
+  getQueueReport(
+    parameters?: {
+      /** The start (RFC 3339). Default: midnight before `until`, in the account's zone. */
+      since?: Date | string;
+      /** The exclusive end (RFC 3339). Default: now. */
+      until?: Date | string;
+      /** Default: `hour`. */
+      interval?: t.ReportInterval;
+      /** Only this queue. */
+      queue?: string;
+    },
+    options?: CallOptions,
+  ): Promise<t.QueueReport> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/reports/queues`,
+      parameters,
+      options,
+    });
+  }
+
+  /**
+   * Download the queue report
+   *
+   * The queue report as CSV, with the same limits. Needs the scope `calls:read`.
+   */
+  downloadQueueReport(
+    parameters?: {
+      /** The start (RFC 3339). Default: midnight before `until`, in the account's zone. */
+      since?: Date | string;
+      /** The exclusive end (RFC 3339). Default: now. */
+      until?: Date | string;
+      /** Default: `hour`. */
+      interval?: t.ReportInterval;
+      /** Only this queue. */
+      queue?: string;
+    },
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "GET",
+      path: () => `/api/v1/reports/queues.csv`,
+      parameters,
       options,
     });
   }
@@ -3816,6 +4124,79 @@ export class Operations {
     return this.#transport.json({
       method: "DELETE",
       path: () => `/api/v1/users/${part(email)}/second-factor`,
+      options,
+    });
+  }
+
+  /**
+   * List voicemail
+   *
+   * Newest first. Needs the scope `recordings:read`.
+   */
+  listVoicemails(
+    parameters?: {
+      /** Only unheard messages. */
+      unheard?: boolean;
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.Voicemail, t.VoicemailPage> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/voicemails`,
+      parameters,
+      options,
+    }, "voicemails");
+  }
+
+  /**
+   * Delete a voicemail
+   *
+   * Also deletes its audio. Needs the scope `settings:write`.
+   */
+  deleteVoicemail(
+    recordingId: string,
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "DELETE",
+      path: () => `/api/v1/voicemails/${part(recordingId)}`,
+      options,
+    });
+  }
+
+  /**
+   * Mark a voicemail as heard or unheard
+   *
+   * The mark is shared by the account's users. Needs the scope `recordings:read`.
+   */
+  updateVoicemail(
+    recordingId: string,
+    body: t.VoicemailUpdate,
+    options?: CallOptions,
+  ): Promise<t.Voicemail> {
+    return this.#transport.json({
+      method: "PUT",
+      path: () => `/api/v1/voicemails/${part(recordingId)}`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Get the wallboard
+   *
+   * The live state of every queue and agent. Scope `calls:read`.
+   */
+  getWallboard(
+    options?: CallOptions,
+  ): Promise<t.Wallboard> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/wallboard`,
       options,
     });
   }

@@ -12,6 +12,12 @@ export interface Acceptance {
   token: string;
 }
 
+/** A stored queue call. */
+export interface AcceptedQueueCall {
+  /** The ID of the queue call, and of its conversation once it is dialled. */
+  conversationSid: string;
+}
+
 /** A tenant. Only `sid` must be given; a token is minted where none is. */
 export interface AccountDocument {
   /** How long its call records are kept, days, and what tells of their conversations; absent: for ever. Recordings have a time of their own. */
@@ -78,6 +84,8 @@ export interface AddCall {
   callee: string | number;
   /** The line number that it sees. */
   calleeCli?: string | number;
+  /** Addition: the name of a caller-ID pool, instead of `calleeCli`. */
+  calleeCliPool?: string | number;
   /** What the third party alone hears after it has answered. */
   calleeVoice?: string | number;
   /** What the caller alone hears meanwhile. */
@@ -102,6 +110,46 @@ export interface AddedDoNotCall {
   added: boolean;
 }
 
+/** An operation, with the parameters that PhoneKit takes for it. */
+export interface AgentAction {
+  /**
+   * `login`, `logout`, `ready`, `pause`, `callOut`, `answer`, `hangup`, `bridge`, `holdCall`,
+   * `retrieveCall`, `mute`, `unmute`, `transfer`, `consult`, `consultCancel`, `consultComplete`,
+   * `conference`, `monitor`, `whisper`, `barge`, `sendDtmf` or `disposition`.
+   */
+  action: string;
+  /** The other agent, for `transfer`, `consult`, `monitor`, `whisper` and `barge`. */
+  agentNo?: string;
+  /** Default: the application that the agent signed in to, else their first. */
+  appSid?: string;
+  /** For `sendDtmf`: 1 to 32 of `0`-`9`, `*` and `#`. */
+  digits?: string;
+  /** For `disposition`: one of the queue's `dispositions`. */
+  disposition?: string;
+  /** A flow, for `transfer`. */
+  flow?: string;
+  /** An outside number, for `transfer` and `consult`. */
+  number?: string;
+  /** For `pause`: at most 64 characters. */
+  pauseCause?: string;
+  /** For `login`: `1` SIP, `2` PSTN, `3` WebPhone. Default: the agent's `phone`. */
+  phoneType?: string;
+  /** A queue, for `transfer`. */
+  queue?: string;
+  /** For `callOut`: at most 256 bytes. */
+  userData?: string;
+  /** For `callOut`: the number to call. */
+  userNumber?: string;
+  /** For `login`: `1` ready (default), `2` paused. */
+  workStatus?: string;
+}
+
+/** An accepted operation. */
+export interface AgentActionResult {
+  /** The new conversation, for `callOut`. */
+  conversationSid?: string;
+}
+
 /** Somebody who talks to callers. */
 export interface AgentDocument {
   /** The applications that he works for; absent: all of the account's. */
@@ -110,6 +158,8 @@ export interface AgentDocument {
   auto_answer?: boolean;
   /** The caller ID that callees see when he calls; absent: the application's first. */
   caller_id?: string;
+  /** A pool to choose the caller ID from. Takes precedence over `caller_id`. */
+  caller_id_pool?: string;
   /** For people. */
   name?: string;
   /** `agentNo`: by which colleagues reach him, and he signs in. */
@@ -138,6 +188,32 @@ export interface AgentDocument {
   user?: string;
 }
 
+/** A page of an agent's periods. */
+export interface AgentHistory {
+  /** Absent on the last page. */
+  nextCursor?: string;
+  periods: AgentPeriod[];
+}
+
+/** Time that an agent spent in one activity. */
+export interface AgentPeriod {
+  /** `ready`, `paused`, `ringing`, `talking` or `wrap_up`. */
+  activity: string;
+  durationMs: number;
+  /** Absent for the current period. */
+  endedAt?: string;
+  pauseCause?: string;
+  startedAt: string;
+}
+
+/** The agents who were signed in or had calls. */
+export interface AgentReport {
+  agents: AgentSummary[];
+  since: string;
+  until: string;
+  zone: string;
+}
+
 export interface AgentResource {
   document: AgentDocument;
   /** Its name in the collection. */
@@ -158,6 +234,63 @@ export interface AgentResources {
   /** Where the next page begins; absent on the last one. */
   nextCursor?: string;
   resources: AgentResource[];
+}
+
+/** An agent's live state. */
+export interface AgentState {
+  /** `signed_off`, `ready`, `paused`, `ringing`, `talking` or `wrap_up`. */
+  activity: string;
+  /** The agent's number. */
+  agentNo: string;
+  /** Calls connected today. */
+  callsToday: number;
+  /** The current call. */
+  conversationId?: string;
+  /** False also for an agent who is reached off duty. */
+  isSignedIn: boolean;
+  /** Whether a SIP phone is registered. */
+  isSipRegistered: boolean;
+  /** The agent's name. */
+  name?: string;
+  /** Present while the agent is paused. */
+  pauseCause?: string;
+  /**
+   * The phone that a call would ring: `1` SIP, `2` PSTN, `3` WebPhone. Absent if none can be
+   * reached.
+   */
+  phoneType?: string;
+  /** The agent's queues. */
+  queues: string[];
+  /** When the activity began, RFC 3339. */
+  since: string;
+}
+
+/** One agent's figures. */
+export interface AgentSummary {
+  /** The time spent `ready`, `paused`, `ringing`, `talking` and in `wrap_up`. */
+  activityMs: Record<string, number>;
+  agentNo: string;
+  averageHandleMs?: number;
+  /** Finished calls that the agent took or placed. */
+  calls: number;
+  holdMs: number;
+  /** Offers that rang out or were declined. */
+  missed: number;
+  name?: string;
+  /** Answered queue visits. Talk, hold, wrap-up and handle time cover these. */
+  queueCalls: number;
+  talkMs: number;
+  wrapUpMs: number;
+}
+
+/** Parameters for PhoneKit's `initial`. */
+export interface AgentToken {
+  /** The agent's number. */
+  agentNo: string;
+  /** The application. */
+  appSid: string;
+  /** Valid for a day, while the user stays signed in. */
+  token: string;
 }
 
 export interface AgentWritten {
@@ -200,18 +333,24 @@ export interface ApiKeyList {
 
 /** One application of an account. Only `sid` must be given; a webhook secret is minted where none is. */
 export interface ApplicationDocument {
+  /** Receives agents' status and call events. Default: none are sent. */
+  agent_url?: string;
   /** Whether result callbacks carry the sample's misprinted `answerime` too; absent: no. */
   answerime?: boolean;
   /** Where call records of click-to-call go by default. */
   cdr_url?: string;
   /** Classes of numbers that it may call; absent: mobiles and landlines. */
   destinations?: Array<"mobile" | "landline" | "toll_free400" | "toll_free800" | "short" | "foreign">;
+  /** Asked where to send a call to an inbound number that has no `to`. */
+  inbound_url?: string;
   /** For people. */
   name?: string;
   /** Where result callbacks of notices and captchas go; absent: there are none. */
   notice_url?: string;
   /** Origins of the web pages that may dial with browser tokens; absent: none. */
   origins?: string[];
+  /** Whether to record forwarded calls and agent calls outside queues. Default: true. */
+  record_agent_calls?: boolean;
   /** How long recordings are kept, days; absent: as the node says. */
   recording_keep_days?: number;
   /** How long a recording's link holds, seconds; absent: as the node says. */
@@ -401,6 +540,8 @@ export interface BatchNoticeRequest {
    * may show.
    */
   from?: string | number;
+  /** Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`. */
+  fromPool?: string | number;
   /** Addition: the language of contents that name none. */
   lang?: Lang;
   /** The key by which the listener hears it again; 10 plays in all at most. */
@@ -445,6 +586,8 @@ export interface BrowserToken {
 
 /** One call: a leg of a conversation. */
 export interface Call {
+  /** The agent on this leg. */
+  agentNo?: string;
   answeredAt?: string;
   /** The appid. */
   application: string;
@@ -465,6 +608,8 @@ export interface Call {
   inputKey?: string;
   /** The Q.850 cause, where the network gave one. */
   q850?: number;
+  /** The queue that the call came through. */
+  queue?: string;
   /** 1 not answered in time, 2 any other failure. */
   reason?: number;
   requestId: string;
@@ -472,6 +617,11 @@ export interface Call {
   result?: number;
   /** The first 180 or 183. */
   ringAt?: string;
+  /**
+   * In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
+   * (only rung or consulted) or `supervisor`.
+   */
+  role?: string;
   /** The rule of the gate that decided. */
   rule?: string;
   /** The final SIP status. */
@@ -581,7 +731,7 @@ export interface CallDetailRecord {
   appSid: string;
   /** How a click-to-call conversation ended, `0` to `5`. */
   byeType: string;
-  /** `notice`, `captcha`, `batch` or `click`. */
+  /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. */
   callType: string;
   /** Its legs, newest first. */
   cdrs: CallDetailLeg[];
@@ -652,7 +802,7 @@ export interface CallRecord {
 }
 
 /** What was asked for. */
-export type CallType = "notice" | "captcha" | "batch" | "click" | "campaign";
+export type CallType = "notice" | "captcha" | "batch" | "click" | "campaign" | "inbound" | "agent" | "queue";
 
 /** One attempt at a delivery. */
 export interface CallbackAttempt {
@@ -1032,6 +1182,8 @@ export interface CaptchaRequest {
    * may show.
    */
   from?: string | number;
+  /** Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`. */
+  fromPool?: string | number;
   /** The language that it is spelled in. */
   lang?: Lang;
   /** Addition: as `cdrUrl`, for status callbacks. */
@@ -1250,6 +1402,8 @@ export interface Click2Call {
   callee: string | number;
   /** The line number that the callee sees; absent: as above. */
   calleeCli?: string | number;
+  /** Addition: the name of a caller-ID pool, instead of `calleeCli`. */
+  calleeCliPool?: string | number;
   /** What the callee alone hears after it has answered, before the two are connected. */
   calleeVoice?: string | number;
   /**
@@ -1262,6 +1416,8 @@ export interface Click2Call {
    * show.
    */
   callerCli?: string | number;
+  /** Addition: the name of a caller-ID pool, instead of `callerCli`. */
+  callerCliPool?: string | number;
   /** What the caller alone hears meanwhile. */
   callerVoice?: string | number;
   /** Where the call record goes, instead of the application's address. */
@@ -1658,7 +1814,7 @@ export interface FailedConversation {
   applicationSid: string;
   at: string;
   conversationId: string;
-  /** `notice`, `captcha`, `batch`, `campaign` or `click`. */
+  /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. */
   kind: string;
   reason: Bilingual;
   /** Who was not reached. */
@@ -1695,6 +1851,45 @@ export interface FlowDocument {
   title?: string;
 }
 
+/** A flow to validate. */
+export interface FlowDraft {
+  /** A `FlowDocument`, which may be invalid. */
+  document: unknown;
+}
+
+/** An event of a simulated call. */
+export interface FlowEvent {
+  /** The key, target or cause. */
+  detail?: string;
+  flow: string;
+  say?: FlowSpeech[];
+  step: string;
+  /**
+   * `step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `queue`, `queue_left`,
+   * `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
+   */
+  type: string;
+}
+
+/** What happens next. Give exactly one field. */
+export interface FlowInput {
+  /** `error` for an `ask`; `no_answer` for a transfer; `full`, `late` or `nobody` for a queue. */
+  fail?: string;
+  /** Keys, pressed without waiting for prompts between them. */
+  keys?: string;
+  /** The reply to an `ask` step: `{"next": "step", "keep": {"name": "value"}}`. */
+  reply?: unknown;
+  /** The caller presses nothing. */
+  timeout?: boolean;
+}
+
+/** An invalid field of a flow. */
+export interface FlowProblem {
+  /** Its path, such as `steps.welcome.play.next`; empty for the whole document. */
+  field: string;
+  message: string;
+}
+
 export interface FlowResource {
   document: FlowDocument;
   /** Its name in the collection. */
@@ -1715,6 +1910,66 @@ export interface FlowResources {
   /** Where the next page begins; absent on the last one. */
   nextCursor?: string;
   resources: FlowResource[];
+}
+
+/** The version to restore. */
+export interface FlowRollback {
+  version: number;
+}
+
+/** Where a simulated call is, and how it got there. */
+export interface FlowSimulation {
+  events: FlowEvent[];
+  flow: string;
+  /** `keys`, `ask`, `queue`, `transfer`, `voicemail` or `ended`. */
+  state: string;
+  step: string;
+  /** The URL, queue, agent or number that the call waits for. */
+  target?: string;
+  variables: Record<string, string>;
+}
+
+/** A call to simulate. Give either `flow` or `document`. */
+export interface FlowSimulationRequest {
+  /** The time of the call (RFC 3339). Default: now. */
+  at?: string;
+  /** The number that was dialled. */
+  called?: string;
+  /** The caller's number. Default: withheld. */
+  caller?: string;
+  /** A draft `FlowDocument`. */
+  document?: unknown;
+  /** The name of a stored flow. */
+  flow?: string;
+  /** At most 200. */
+  inputs?: FlowInput[];
+}
+
+/** An item that the caller hears, with its variables filled in. */
+export interface FlowSpeech {
+  content: string;
+  lang: string;
+  type: string;
+}
+
+/** The result of a validation. */
+export interface FlowValidation {
+  /** Empty if the flow is valid. */
+  problems: FlowProblem[];
+}
+
+/** A flow as it was saved. */
+export interface FlowVersion {
+  createdAt: string;
+  /** A `FlowDocument`. */
+  document: unknown;
+  version: number;
+}
+
+/** A flow's versions. */
+export interface FlowVersionList {
+  /** Newest first. */
+  versions: FlowVersion[];
 }
 
 export interface FlowWritten {
@@ -1762,6 +2017,10 @@ export interface HoursStepDocument {
 export interface InboundNumberDocument {
   /** Whose callbacks tell of its calls, and whose call records they are. */
   application: string;
+  /** A pool to choose the caller ID of outgoing legs from. Default: show this number. */
+  caller_id_pool?: string;
+  /** Whether to mask callers' numbers in callbacks, events and records. Default: false. */
+  mask_numbers?: boolean;
   /** For people: `Hotline`. */
   name?: string;
   /** The number, as carriers may write it; calls find it in any spelling. */
@@ -1916,9 +2175,9 @@ export interface LinkToken {
 export interface LiveConversation {
   applicationSid: string;
   conversationId: string;
-  /** Of a click the caller, else the line number shown. */
+  /** The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown. */
   from?: string;
-  /** `notice`, `captcha`, `batch`, `campaign` or `click`. */
+  /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. */
   kind: string;
   /** The node that carries it. */
   node?: string;
@@ -2159,6 +2418,8 @@ export interface NewApiKey {
 
 /** What a token is to allow. Every field may be left out. */
 export interface NewBrowserToken {
+  /** Lets the page pass the token to PhoneKit as this agent, in place of `pwd`. */
+  agentNo?: string;
   /** The only number that the page may call from. */
   caller?: string;
   /**
@@ -2188,8 +2449,9 @@ export interface NewCampaign {
   /**
    * What is said, as of a notice; `{name}` in a `content` stands for the column `name` of the
    * list.
+   * Required unless `queue` is set.
    */
-  contents: CampaignContent[];
+  contents?: CampaignContent[];
   /**
    * Makes it a recurring campaign: minute, hour, day of the month, month, day of the week, in the
    * zone above. Each time a run of it calls the whole list.
@@ -2211,6 +2473,11 @@ export interface NewCampaign {
   lang?: string;
   /** For people. */
   name: string;
+  /**
+   * Connects customers who answer to this queue, dialling one customer per free agent. `contents` is
+   * then an optional greeting, played once.
+   */
+  queue?: string;
   /** The key that asks for a replay. */
   repeatkey?: string;
   /** When a number is called again; at most one for each kind of call. */
@@ -2260,6 +2527,22 @@ export interface NewPassword {
   current: string;
   /** The one that you want, 8 to 256 characters. */
   new: string;
+}
+
+/** A customer to dial when an agent is free. */
+export interface NewQueueCall {
+  /** The application. */
+  appSid: string;
+  /** The caller ID. Default: the application's first. */
+  from?: string;
+  /** A pool to choose the caller ID from. */
+  fromPool?: string;
+  /** The queue. */
+  queue: string;
+  /** The customer's number. */
+  to: string;
+  /** Returned in events and the CDR. At most 256 bytes. */
+  userData?: string;
 }
 
 /** A node. */
@@ -2357,6 +2640,8 @@ export interface NoticeRequest {
    * may show.
    */
   from?: string | number;
+  /** Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`. */
+  fromPool?: string | number;
   /** Addition: the language of contents that name none. */
   lang?: Lang;
   /** The key by which the listener hears it again; 10 plays in all at most. */
@@ -2509,6 +2794,28 @@ export interface Provider {
   title: string;
 }
 
+/** A customer who has not been reached yet. */
+export interface QueueCall {
+  /** The queue call's ID. */
+  id: string;
+  /** Whether the customer asked for the call. */
+  isCallBack: boolean;
+  /** The queue. */
+  queue: string;
+  /** Its place in the queue, RFC 3339. */
+  queuedAt: string;
+  /** The customer's number. */
+  to: string;
+  /** How often it was dialled. */
+  tries: number;
+}
+
+/** The pending queue calls. */
+export interface QueueCalls {
+  /** Oldest first. */
+  calls: QueueCall[];
+}
+
 /** Where callers wait for an agent. Who takes its calls stands with the agents. */
 export interface QueueDocument {
   /** What the agent hears before he is connected, so that he knows what for. */
@@ -2565,6 +2872,52 @@ export interface QueueDocument {
   wrap_up_s?: number;
 }
 
+/** The visits that began in one interval. */
+export interface QueueInterval {
+  metrics: QueueMetrics;
+  /** With the offset of the account's zone. */
+  start: string;
+}
+
+/**
+ * Figures for queue visits. The base of both ratios is `offered` minus `shortAbandoned`,
+ * `callBacks` and `closed`. A ratio or average of no visits is null.
+ */
+export interface QueueMetrics {
+  /** From 0 to 1, without short abandons. */
+  abandonRate?: number;
+  abandoned: number;
+  answered: number;
+  /** Answered within the queue's `service_level.within_s`. */
+  answeredInTarget: number;
+  /** Talk, hold and wrap-up time per answered visit. */
+  averageHandleMs?: number;
+  averageSpeedOfAnswerMs?: number;
+  callBacks: number;
+  /** The part of `diverted` that found the queue closed. */
+  closed: number;
+  diverted: number;
+  holdMs: number;
+  maxWaitMs: number;
+  /** The sum of `answered`, `abandoned`, `diverted` and `callBacks`. */
+  offered: number;
+  /** From 0 to 1. */
+  serviceLevel?: number;
+  /** The part of `abandoned` that waited under 5 seconds. */
+  shortAbandoned: number;
+  talkMs: number;
+  wrapUpMs: number;
+}
+
+/** The queues that had calls. */
+export interface QueueReport {
+  queues: QueueSummary[];
+  since: string;
+  total: QueueMetrics;
+  until: string;
+  zone: string;
+}
+
 export interface QueueResource {
   document: QueueDocument;
   /** Its name in the collection. */
@@ -2587,6 +2940,26 @@ export interface QueueResources {
   resources: QueueResource[];
 }
 
+/** A queue's live state. */
+export interface QueueState {
+  /** Agents who can take a call now. */
+  free: number;
+  /** Whether its schedule is open. */
+  isOpen: boolean;
+  /** The longest current wait, in seconds. */
+  longestWaitS: number;
+  /** The queue's name. */
+  name: string;
+  /** Agents who are signed in or reached off duty. */
+  onDuty: number;
+  /** The queue's title. */
+  title?: string;
+  /** Call-backs and queue calls that are not connected yet. */
+  toDial: number;
+  /** Callers on the line, including those for whom a phone rings. */
+  waiting: number;
+}
+
 /** Lets the caller wait for an agent. */
 export interface QueueStepDocument {
   /** The step where the queue gives the caller up, instead of where the queue would send him. */
@@ -2597,6 +2970,20 @@ export interface QueueStepDocument {
   queue: string;
   /** What the agent has to know besides what the queue asks for, each with how well at least. */
   skills?: Record<string, number>;
+}
+
+/** One queue's figures. */
+export interface QueueSummary {
+  /** The number of visits with each disposition. */
+  dispositions: Record<string, number>;
+  /** The intervals that had calls, oldest first. */
+  intervals: QueueInterval[];
+  queue: string;
+  /** The current service-level target; absent for a deleted queue. */
+  targetPercent?: number;
+  targetWithinS?: number;
+  title?: string;
+  total: QueueMetrics;
 }
 
 export interface QueueWritten {
@@ -2661,6 +3048,9 @@ export interface ReportHour {
   confirmed: number;
   talkS: number;
 }
+
+/** The length of a report's intervals, in the account's zone. */
+export type ReportInterval = "half_hour" | "hour" | "day";
 
 /**
  * Which deliveries are to be sent again. Conditions are joined by "and"; `since` or `conversationId`
@@ -2994,10 +3384,10 @@ export interface TimelineEvent {
 export interface TimelineHead {
   applicationSid: string;
   endedAt?: string;
-  /** Of a click the caller, else the line number shown. */
+  /** The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown. */
   from?: string;
   id: string;
-  /** `notice`, `captcha`, `batch`, `campaign` or `click`. */
+  /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. */
   kind: string;
   /** Why it failed. */
   reason?: Bilingual;
@@ -3016,12 +3406,14 @@ export interface TimelineHead {
 
 /** One party's leg. */
 export interface TimelineLeg {
+  /** The agent on this leg. */
+  agentNo?: string;
   answeredAt?: string;
   callId: string;
   endedAt?: string;
   /** Its place in the conversation, from 0. */
   leg: number;
-  /** The line number shown to it. */
+  /** The caller ID shown; on an incoming leg, the caller's number. */
   line?: string;
   number: string;
   /** Once it is over: `completed`, `no-answer`, `time-out` or `failed`. */
@@ -3030,9 +3422,16 @@ export interface TimelineLeg {
   party: string;
   /** What its media were like, once it is over and where any flowed. */
   quality?: MediaQuality;
+  /** The queue that the call came through. */
+  queue?: string;
   /** Why it was not answered. */
   reason?: Bilingual;
   ringAt?: string;
+  /**
+   * In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
+   * (only rung or consulted) or `supervisor`.
+   */
+  role?: string;
   /** The final SIP status. */
   sipCode?: number;
   startedAt?: string;
@@ -3113,6 +3512,8 @@ export interface TrunkCounts {
 
 /** A carrier peer. Only `name` and `uri` must be given. */
 export interface TrunkDocument {
+  /** Further addresses or CIDR ranges that may send inbound calls, besides `uri`. */
+  accept_from?: string[];
   /** Codecs to offer, best first; absent: pcma, pcmu. */
   codecs?: Array<"pcma" | "pcmu">;
   /** Whether calls may take it; absent: yes. */
@@ -3348,6 +3749,33 @@ export interface UserWritten {
   resource: UserResource;
 }
 
+/** A message that a caller left. */
+export interface Voicemail {
+  application: string;
+  called: string;
+  /** Empty if withheld. A masked number is shown in full only with the scope `numbers:read`. */
+  caller: string;
+  conversationId: string;
+  createdAt: string;
+  durationMs: number;
+  flow: string;
+  /** Absent while it is unheard. */
+  heardAt?: string;
+  recordingId: string;
+  step: string;
+  /** A signed link to the audio, which expires. */
+  url: string;
+}
+
+/** A page of the inbox. */
+export interface VoicemailPage {
+  /** Absent on the last page. */
+  nextCursor?: string;
+  /** The number of unheard messages in the whole inbox. */
+  unheard: number;
+  voicemails: Voicemail[];
+}
+
 /** Takes a message after a tone. It is kept and told as a recording. */
 export interface VoicemailStepDocument {
   /** The longest message, seconds; absent: 120. */
@@ -3358,12 +3786,44 @@ export interface VoicemailStepDocument {
   say: SayDocument[];
 }
 
+/** A message's new state. */
+export interface VoicemailUpdate {
+  heard: boolean;
+}
+
+/** The live state of the contact centre. */
+export interface Wallboard {
+  /** By number. */
+  agents: AgentState[];
+  /** By name. */
+  queues: QueueState[];
+}
+
 /** The zone of numbers. */
 export interface ZoneOfPrefix {
   /** Their beginning, such as `+1212` or `0991`. */
   prefix: string;
   /** IANA name. */
   zone: string;
+}
+
+export interface AgentEventCallback {
+  /** The account. */
+  accountSid: string;
+  /** The agent. */
+  agentNo?: string;
+  /** The conversation, for call events. */
+  conversationSid?: string;
+  /** What happened, for status and call events. */
+  eventName?: string;
+  /** Orders the events of one stream. */
+  seq: string;
+  /** The agent's event stream. A new stream restarts `seq`. */
+  stream?: string;
+  /** `cti.` and the name of the CTI event, such as `cti.status` or `cti.call`. */
+  type: string;
+  /** The new status, for status events. */
+  workStatus?: string;
 }
 
 export interface CallRecordsAgainCallback {
@@ -3613,5 +4073,36 @@ export interface RecordingReadyCallback {
   /** When the recording began, 14 digits in the account's zone. */
   startTime: string;
   /** `recording.ready` */
+  type: string;
+}
+
+export interface VoicemailReceivedCallback {
+  /** The account. */
+  accountSid: string;
+  /** The application. */
+  appSid: string;
+  /** The conversation. */
+  conversationSid: string;
+  /** The flow. */
+  flow: string;
+  /** The caller: empty if withheld, masked if the inbound number has `mask_numbers`. */
+  from: string;
+  /** Milliseconds that could not be written in time, and are silent in it. */
+  lostMs: string;
+  /** The file's length. */
+  octets: string;
+  /** Seconds. */
+  recordingDuration: string;
+  /** The recording. */
+  recordingSid: string;
+  /** A signed link that expires. */
+  recordingUrl: string;
+  /** When the recording began, 14 digits in the account's zone. */
+  startTime: string;
+  /** The voicemail step. */
+  step: string;
+  /** The number that was dialled. */
+  to: string;
+  /** `voicemail.received` */
   type: string;
 }
