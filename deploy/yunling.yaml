@@ -151,6 +151,8 @@ calls:
   # batch_hours: { from: "08:00", to: "21:00" }
   # How long SIGTERM waits for running calls to end by themselves, seconds.
   drain_s: 30
+  # Whether this node runs queues and agents. In a cluster, leave it on for one node only.
+  contact_centre: true
 
 speech:
   # A folder of studio recordings that take the place of the packs inside the program, one folder

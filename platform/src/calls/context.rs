@@ -31,7 +31,7 @@ pub(crate) struct CallContext {
     /// The conversations that run here.
     pub(crate) conversations: Arc<ConversationRegistry>,
     /// Stores the SIP messages of conversations that are over.
-    pub(crate) traces: Keeper,
+    pub(super) traces: Keeper,
     pub(crate) node: NodeNumber,
     /// Cancelled when the node has drained for long enough: what still runs ends now.
     pub(crate) closing: CancellationToken,

@@ -28,7 +28,7 @@ const MAX_FRAME_BYTES: usize = 64 * 1024;
 pub(crate) fn mount(routes: Route, hub: Option<&Arc<Hub>>) -> Route {
     let routes =
         routes.at("/PhoneKit.zip", get(files::serve)).at("/PhoneKit/*path", get(files::serve));
-    let Some(hub) = hub else { return routes };
+    let Some(hub) = hub.filter(|hub| hub.is_enabled()) else { return routes };
     routes
         .at("/cti", get(connection::open).data(Arc::clone(hub)))
         .at("/sip/:application/:agent/:page", get(sip_socket::open).data(Arc::clone(hub)))
@@ -62,9 +62,12 @@ impl Handshake {
         );
         let public =
             app.settings().http.public_url.as_ref().map(|url| url.origin().ascii_serialization());
-        let is_own_origin = origin.split_once("://").is_some_and(|(_, rest)| rest == host)
-            || public.as_deref() == Some(origin);
-        let base_url = match (public, request.header("x-forwarded-proto")) {
+        let is_same_host = origin.split_once("://").is_some_and(|(_, rest)| rest == host);
+        let is_own_origin = is_same_host || public.as_deref() == Some(origin);
+        let base_url = match (&public, request.header("x-forwarded-proto")) {
+            _ if is_same_host && public.as_deref() != Some(origin) => {
+                origin.replacen("http", "ws", 1)
+            }
             (Some(_), _) => app.settings().public_url().replacen("http", "ws", 1),
             (None, Some("https" | "wss")) => format!("wss://{host}"),
             (None, _) => format!("ws://{host}"),

@@ -25,7 +25,7 @@ pub(crate) async fn tell(watchers: Watchers, lang: Lang, zone: chrono_tz::Tz) {
     loop {
         match events.recv().await {
             Ok((conversation, event)) => {
-                if let EventBody::Accepted { to } = &event.body {
+                if let EventBody::Accepted { to } | EventBody::Received { to } = &event.body {
                     callees.insert(conversation.clone(), to.clone());
                 }
                 let callee = callees.get(&conversation).map_or("?", String::as_str);

@@ -16,8 +16,8 @@ use tokio::time::{Instant, Sleep, sleep};
 
 use super::departure::{Client, Clients};
 
-/// Connections at once.
-pub(super) const MOST_CONNECTIONS: usize = 4_096;
+/// Connections at once. Each WebPhone page holds two.
+pub(super) const MOST_CONNECTIONS: usize = 16_384;
 /// How long to wait after the system refused a connection: it has no descriptors left, and would
 /// refuse the next one too.
 const BREATH: Duration = Duration::from_millis(100);

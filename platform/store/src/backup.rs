@@ -185,6 +185,7 @@ pub async fn hold_queued(
     node: NodeNumber,
     taken_at: Micros,
 ) -> Result<u64, StoreError> {
+    crate::backend::execute(tx, "DELETE FROM queue_call", Vec::new()).await?;
     Ok(hold_queued_query(node, taken_at).exec(tx).await?.rows_affected)
 }
 

@@ -90,7 +90,12 @@ pub fn settle_sql(hold: Option<(NodeNumber, Micros)>) -> String {
     let held = match hold {
         Some((node, taken_at)) => {
             let update = backup::hold_queued_query(node, taken_at).build(DbBackend::Postgres);
-            format!("WITH held AS ({update} RETURNING 1) SELECT 'held', COUNT(*) FROM held")
+            // An older backup has no such table.
+            let calls = "DO $$ BEGIN IF to_regclass('queue_call') IS NOT NULL \
+                         THEN DELETE FROM queue_call; END IF; END $$";
+            format!(
+                "{calls}; WITH held AS ({update} RETURNING 1) SELECT 'held', COUNT(*) FROM held"
+            )
         }
         None => "SELECT 'held', 0".to_owned(),
     };

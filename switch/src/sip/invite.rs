@@ -208,6 +208,8 @@ impl Invite {
             .header("Allow", self.allow())
             .maybe("Supported", self.supported())
             .maybe("Require", required)
+            // A restarted node cannot cancel a call to a phone, so the phone must stop ringing by itself.
+            .maybe("Expires", self.is_phone.then_some("150"))
             .header("User-Agent", &self.local.user_agent);
         if let Some((name, value)) = &self.extra_header {
             request = request.header(name, value);

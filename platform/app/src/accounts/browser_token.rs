@@ -121,6 +121,10 @@ fn sign(
         let agent = directory
             .account(caller.account())
             .and_then(|account| account.routing.agents.get(number.as_str()));
+        let user = agent.and_then(|agent| directory.user(caller.account(), agent.user.as_ref()?));
+        if user.is_some_and(|user| user.role.supervises()) {
+            caller.scopes().may_listen()?;
+        }
         if !agent.is_some_and(|agent| agent.works_for(application)) {
             return Err(bad("agentNo", "expected an agent of this application".to_owned()));
         }

@@ -10,13 +10,14 @@ use crate::ports::Centre;
 use crate::{App, AppError};
 
 pub use self::operate::{
-    agent_ref, check_destination, is_supervisor, number_token, operate, operate_as, state,
-    wallboard,
+    agent_ref, check_destination, is_supervisor, number_token, operate, operate_as,
+    read_number_token, state, wallboard,
 };
 
 fn centre(app: &App) -> Result<&dyn Centre, AppError> {
     app.centre().ok_or_else(|| {
-        AppError::new(error_code::CONVERSATION_ELSEWHERE)
-            .with_detail("send contact-centre requests to the node with the calls role")
+        AppError::new(error_code::CONVERSATION_ELSEWHERE).with_detail(
+            "send contact-centre requests to the node with the calls role and calls.contact_centre",
+        )
     })
 }

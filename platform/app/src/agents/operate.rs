@@ -22,10 +22,6 @@ use crate::{App, AppError, Granted};
 use super::centre;
 use crate::click_to_call::submit::gate;
 
-fn supervises(role: Role) -> bool {
-    matches!(role, Role::Supervisor | Role::Admin | Role::Owner | Role::Operator)
-}
-
 fn forbidden() -> AppError {
     AppError::new(error_code::SCOPE_MISSING)
         .with_detail("requires the role supervisor, admin or owner")
@@ -43,19 +39,30 @@ pub fn is_supervisor(app: &App, agent: &AgentRef) -> bool {
         .and_then(|account| account.routing.agents.get(&agent.number)?.user.as_ref());
     email
         .and_then(|email| sign_in::entitled(app, &agent.account, email))
-        .is_some_and(|user| supervises(user.role))
+        .is_some_and(|user| user.role.supervises())
 }
 
 /// An opaque stand-in for a number, which `callOut` accepts within the account.
-pub fn number_token(app: &App, account: &AccountId, number: &str) -> String {
+pub fn number_token(app: &App, account: &AccountId, number: &str, is_masked: bool) -> String {
     app.keyring()
-        .seal(&token_place(account), &Plain::new(number), app.random())
+        .seal(&token_place(account, is_masked), &Plain::new(number), app.random())
         .as_stored()
         .to_owned()
 }
 
-fn token_place(account: &AccountId) -> String {
-    format!("number/{account}")
+/// The number behind a token, and whether it must stay masked.
+pub fn read_number_token(app: &App, account: &AccountId, token: &str) -> Option<(String, bool)> {
+    [false, true].into_iter().find_map(|is_masked| {
+        let number = app
+            .keyring()
+            .unseal(&token_place(account, is_masked), &Sealed::of_stored(token))
+            .ok()?;
+        Some((number.expose().to_owned(), is_masked))
+    })
+}
+
+fn token_place(account: &AccountId, is_masked: bool) -> String {
+    format!("number/{account}/{is_masked}")
 }
 
 /// Applies the outbound policy to a number before the agent's phone is rung.
@@ -98,10 +105,10 @@ pub async fn operate(
     agent: &AgentRef,
     who: &str,
     page: Option<&str>,
-    mut operation: Operation,
+    operation: Operation,
 ) -> Result<Option<ConversationId>, AppError> {
     let centre = centre(app)?;
-    match &mut operation {
+    match &operation {
         Operation::Supervise { .. } if !is_supervisor(app, agent) => return Err(forbidden()),
         Operation::Supervise { mode, agent: target } => {
             // Audited first, so that nobody listens without a record.
@@ -119,15 +126,7 @@ pub async fn operate(
             )
             .await?;
         }
-        Operation::CallOut { number, .. } => {
-            app.takes_requests()?;
-            if let Ok(plain) = app
-                .keyring()
-                .unseal(&token_place(&agent.account), &Sealed::of_stored(number.as_str()))
-            {
-                plain.expose().clone_into(number);
-            }
-        }
+        Operation::CallOut { .. } => app.takes_requests()?,
         _ => {}
     }
     centre.operate(agent, page, operation).await
@@ -148,12 +147,15 @@ pub async fn operate_as(
     let operation = Operation::parse(action, params).map_err(|error| {
         if error.field == "op" { BadParam { field: "action".to_owned(), ..error } } else { error }
     })?;
+    if matches!(operation, Operation::Supervise { .. }) {
+        caller.scopes().may_listen()?;
+    }
     let is_status = matches!(operation, Operation::Status(_));
     let user = caller.user().map(|user| &user.user);
     let is_own = user.is_some_and(|user| {
         user.account == account.id && config.user.as_deref() == Some(&*user.email)
     });
-    if !is_own && user.is_some_and(|user| !(is_status && supervises(user.role))) {
+    if !is_own && user.is_some_and(|user| !(is_status && user.role.supervises())) {
         return Err(forbidden());
     }
     let agent = agent_ref(app, account, config, params.text("appSid", 64)?)?;

@@ -85,6 +85,14 @@ impl Scopes {
             Self::Only(scopes) => scopes.contains(&scope),
         }
     }
+
+    /// Listening to a live call needs the scope of listening to its recording.
+    pub(crate) fn may_listen(&self) -> Result<(), AppError> {
+        let detail = "acting as a supervisor requires the scope recordings:read";
+        self.include(Scope::ReadRecordings)
+            .then_some(())
+            .ok_or_else(|| AppError::new(SCOPE_MISSING).with_detail(detail))
+    }
 }
 
 impl Scopes {

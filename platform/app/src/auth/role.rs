@@ -28,4 +28,9 @@ impl Role {
             Self::Agent => Scopes::Only([Scope::Dial].into()),
         }
     }
+
+    /// Whether it may monitor, whisper and barge.
+    pub fn supervises(self) -> bool {
+        matches!(self, Self::Supervisor | Self::Admin | Self::Owner | Self::Operator)
+    }
 }

@@ -48,7 +48,7 @@ pub(crate) async fn past(
     since: Micros,
 ) -> Result<HashMap<String, Vec<PastCall>>, StoreError> {
     let mut past = past_calls(connection, account, callees, since).await?;
-    let others = [RequestKind::Notice, RequestKind::Batch];
+    let others = [RequestKind::Notice, RequestKind::Batch, RequestKind::Queue];
     // In this order: a call that ends between the two reads is in both, and never in neither.
     let live = attempts::under_way_to(connection, account, callees, &others).await?;
     let over = calls::dialled_to(connection, account, callees, &others, since).await?;

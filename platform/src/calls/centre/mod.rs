@@ -59,6 +59,7 @@ impl std::fmt::Debug for Hub {
 
 #[derive(Default)]
 struct AccountState {
+    routing: Arc<yunling_domain::centre::Routing>,
     acd: Acd,
     streams: HashMap<Name, Stream>,
     /// By the conversation ID of their next or current try.
@@ -78,12 +79,17 @@ impl Hub {
             journal: journal::Journal::start(app.clone()),
             asker: OnceLock::new(),
         });
-        app.set_centre(Arc::clone(&hub) as _);
+        if hub.is_enabled() {
+            app.set_centre(Arc::clone(&hub) as _);
+        }
         hub
     }
 
     /// Loads agents' sign-ins, registrations and call-backs.
     pub(super) async fn restore(&self, context: &Arc<CallContext>) -> Result<(), StoreError> {
+        if !self.is_enabled() {
+            return Ok(());
+        }
         let (reader, now) = (self.app.store().reader(), self.app.clock().now());
         for account in self.centres() {
             let agents = stored::current(reader, &account.id, now.day_start(account.zone)).await?;
@@ -145,7 +151,12 @@ impl Hub {
     }
 
     pub(super) fn incoming(&self, call: Incoming) -> bool {
-        self.invites.try_send(Box::new(call)).is_ok()
+        self.is_enabled() && self.invites.try_send(Box::new(call)).is_ok()
+    }
+
+    /// Whether this is the node that runs the contact centre.
+    pub(crate) fn is_enabled(&self) -> bool {
+        self.app.settings().calls.contact_centre
     }
 
     fn context(&self) -> Option<Arc<CallContext>> {
@@ -171,9 +182,8 @@ impl Hub {
         let state = self.state(account);
         let state = &mut *state.lock();
         let now = self.app.clock().now();
-        state.acd.configure(
-            &self
-                .app
+        state.configure(
+            self.app
                 .directory()
                 .account(account)
                 .map(|account| Arc::clone(&account.routing))
@@ -223,6 +233,9 @@ impl Hub {
         id: &ConversationId,
         request: acd::Request,
     ) -> Option<acd::Notice> {
+        if !self.is_enabled() {
+            return None;
+        }
         self.with(account, |state, now| {
             self.follow_outbound(account, state, id, &request);
             state.acd.request(id, request, now)

@@ -173,9 +173,12 @@ async fn call_out(
     dialled: &str,
     user_data: Option<String>,
 ) -> Result<ConversationId, AppError> {
-    let to = destination(&context.app, agent, dialled)?;
+    let (dialled, is_masked) = agents::read_number_token(&context.app, &agent.account, dialled)
+        .unwrap_or((dialled.to_owned(), false));
+    let to = destination(&context.app, agent, &dialled)?;
     let call = CentreCall {
         user_data,
+        is_masked,
         ..CentreCall::new(&context.app, &agent.account, &agent.application)?
     };
     let id = super::start::mint(&context.app);

@@ -2,10 +2,12 @@
 
 use std::sync::Arc;
 
+use yunling_domain::centre::Routing;
 use yunling_domain::centre::acd::{Outbound, Ticket};
 use yunling_domain::centre::{Prompt, acd};
 use yunling_domain::conversation::centre::Origin;
 use yunling_domain::{AccountId, ConversationId, Micros};
+use yunling_store::attempts::AttemptLane;
 use yunling_store::centre::queue_calls::QueueCall;
 
 use super::AccountState;
@@ -13,9 +15,11 @@ use crate::calls::Hub;
 use crate::calls::centre::journal::Entry;
 use crate::calls::centre::start::Start;
 use crate::calls::context::CallContext;
+use crate::calls::dispatch::gate::{Verdict, Wanted};
 use crate::calls::runtime::CentreCall;
 
 const CALL_BACK_TRIES: i32 = 3;
+const CHANNEL_POLL_MS: i64 = 1_000;
 const RETRY_MS: i64 = 120_000;
 /// Long enough for a queue that is closed over a week-long holiday.
 const EXPIRY_DAYS: i64 = 10;
@@ -40,6 +44,24 @@ impl AccountState {
                 pending.call.id
             })
             .collect()
+    }
+
+    /// Applies a configuration. A queue that is created again gets its calls back.
+    pub(super) fn configure(&mut self, routing: Arc<Routing>, now: Micros) {
+        if Arc::ptr_eq(&self.routing, &routing) {
+            return;
+        }
+        self.acd.configure(&routing, now);
+        for (id, Pending { call, is_dialling }) in &self.outbound {
+            if !is_dialling && !self.routing.queues.contains_key(&call.ticket.queue) {
+                self.acd.add_outbound(
+                    id,
+                    call.ticket.clone(),
+                    Outbound { not_before: call.due_at, after: None },
+                );
+            }
+        }
+        self.routing = routing;
     }
 }
 
@@ -131,26 +153,55 @@ pub(super) fn dial(
 ) {
     let (app, now) = (&context.app, context.app.clock().now());
     let Some(pending) = state.outbound.get_mut(&id) else { return };
+    // An outage or a limit must not use up tries.
+    let permit = match channel(context, account, &pending.call, now) {
+        _ if app.is_draining() => return state.acd.postpone_dial(&id, now.plus_ms(RETRY_MS)),
+        Verdict::Wait(full) => {
+            return state.acd.postpone_dial(&id, full.until.unwrap_or(now.plus_ms(CHANNEL_POLL_MS)));
+        }
+        Verdict::Pass(passed) => Some(passed.permit),
+        // The call is refused again when it is dialled, and gets its CDR.
+        Verdict::Refuse { .. } | Verdict::Defer { .. } => None,
+    };
     (pending.is_dialling, pending.call.due_at) = (true, now.plus_ms(RETRY_MS));
     let stored = pending.call.clone();
-    let Some(call) = CentreCall::new(app, account, &stored.ticket.application)
-        .ok()
-        .filter(|_| !app.is_draining())
-    else {
+    let Ok(call) = CentreCall::new(app, account, &stored.ticket.application) else {
         state.acd.request(&id, acd::Request::Ended, now);
         state.outbound.remove(&id);
-        return context.hub.queue_outbound(account, state, stored, None);
+        return context.hub.journal.add(account, Entry::QueueCallDone(stored.id));
     };
     let QueueCall { to, from, caller_id_pool, mut ticket, user_data, is_masked, .. } =
         stored.clone();
     if ticket.priority == Ticket::BACKGROUND {
         (ticket.priority, ticket.entered_at) = (Ticket::DEFAULT_PRIORITY, now);
     }
-    let call = CentreCall { caller_id: from, caller_id_pool, user_data, is_masked, ..call };
+    let call = CentreCall { caller_id: from, caller_id_pool, user_data, is_masked, permit, ..call };
     let start = Start::new(
         id,
         Origin::Outbound { customer: to, greeting: Prompt::default(), ticket },
         call,
     );
     drop(Start { queue_call: Some(stored), ..start }.spawn(context));
+}
+
+/// Asks the gate. A call-back's inbound number need not be a caller ID.
+fn channel(context: &CallContext, account: &AccountId, call: &QueueCall, now: Micros) -> Verdict {
+    let ask = |from| {
+        context.gate.ask(
+            &context.app.directory(),
+            Wanted {
+                account,
+                application: &call.ticket.application,
+                lane: AttemptLane::Talk,
+                to: call.to.national(),
+                from,
+                held: None,
+            },
+            now,
+        )
+    };
+    match ask(call.from.as_ref().map(|from| from.national())) {
+        Verdict::Refuse { .. } => ask(None),
+        verdict => verdict,
+    }
 }

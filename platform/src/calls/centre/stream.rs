@@ -215,7 +215,10 @@ impl Stream {
                 let now = hub.app.clock().now();
                 if call.is_bridged {
                     self.bridged.get_or_insert((call.party, now));
-                    self.last_visit = call.visit.map(|(queue, visit)| (id.clone(), queue, visit));
+                    self.last_visit = call
+                        .visit
+                        .map(|(queue, visit)| (id.clone(), queue, visit))
+                        .or(self.last_visit.take());
                 }
                 self.add_call_state(&mut data, now);
                 (is_last, is_over) =

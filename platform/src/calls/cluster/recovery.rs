@@ -241,7 +241,7 @@ fn send_reap(context: &CallContext, attempt: &Attempt, owner: Owner) -> Result<(
     let Some(orphan) = orphan(context, attempt) else {
         tracing::warn!(
             trunk = attempt.trunk,
-            "the trunk of an interrupted call is no longer configured"
+            "an interrupted leg has no trunk or dialog to end it by"
         );
         return Err(unreachable("its trunk is no longer configured".to_owned()));
     };

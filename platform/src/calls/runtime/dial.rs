@@ -74,9 +74,11 @@ impl Task<'_> {
         let leg = &mut self.legs[usize::from(party.0)];
         let verdict = match leg.passed.take() {
             Some(passed) => Verdict::Pass(passed),
-            None => {
-                self.context.gate.ask(&self.context.app.directory(), Wanted::by_row(&leg.row), at)
-            }
+            None => self.context.gate.ask(
+                &self.context.app.directory(),
+                Wanted { held: leg.permit.take(), ..Wanted::by_row(&leg.row) },
+                at,
+            ),
         };
         let is_soon =
             |ms: &u32| Instant::now() + Duration::from_millis((*ms).into()) <= leg.deadline;

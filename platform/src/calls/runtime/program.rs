@@ -49,6 +49,10 @@ pub(super) async fn load(
     row: &NewAttempt,
     passed: &Passed,
 ) -> Result<Program, NotStarted> {
+    // A queue campaign's call is left to the node that has the agents.
+    if row.info.is_some() && !app.settings().calls.contact_centre {
+        return Err(NotStarted::Retry);
+    }
     let loaded = async {
         let request = requests::get(app.store().reader(), &row.account, &row.request_id).await?;
         let request =

@@ -35,6 +35,8 @@ pub struct Calls {
     pub batch_hours: Option<CampaignHours>,
     /// How long shutdown waits for calls to end, seconds.
     pub drain_s: u32,
+    /// Whether this node runs the contact centre. In a cluster, exactly one node may.
+    pub contact_centre: bool,
 }
 
 impl Default for Calls {
@@ -54,6 +56,7 @@ impl Default for Calls {
             campaign_hours: CampaignHours::default(),
             batch_hours: None,
             drain_s: 30,
+            contact_centre: true,
         }
     }
 }

@@ -144,7 +144,7 @@ impl AgentState {
         self.ring_from = now.plus_ms(GUARD_MS);
         let skip_ms = match how {
             Release::Withdrawn => 0,
-            Release::Unavailable => RETRY_MS,
+            Release::Unavailable | Release::NoChannel => RETRY_MS,
             Release::Missed { queue } => self.miss(
                 routing.queues.get(queue).map_or(1, |queue| queue.pause_after_missed),
                 effects,
@@ -300,6 +300,12 @@ impl AgentState {
             is_sip_registered: self.is_sip_registered,
             conversation: self.calls.first().cloned(),
             calls_today: self.calls_today,
+        }
+    }
+
+    pub(super) fn wait_for_channel(&mut self, now: Micros) {
+        if self.phone() == Some(PhoneType::Pstn) {
+            self.skip_until = self.skip_until.max(Some(now.plus_ms(RETRY_MS)));
         }
     }
 }

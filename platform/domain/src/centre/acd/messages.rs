@@ -82,6 +82,8 @@ pub enum Release {
     Withdrawn,
     /// The phone was busy or unreachable, or hung up before the bridge.
     Unavailable,
+    /// No trunk had a free channel, so no PSTN phone is tried for a while.
+    NoChannel,
     /// The agent rejected a queue's call or let it ring.
     Missed { queue: Name },
     /// Starts wrap-up. `visit` is the queue and the visit's number.

@@ -191,6 +191,9 @@ impl Acd {
                 }
             })?,
             Request::Release(number, how) => {
+                if how == Release::NoChannel {
+                    self.agents.iter_mut().for_each(|agent| agent.wait_for_channel(now));
+                }
                 self.with_agent(&number, |agent, effects| {
                     agent.release(id, &how, &routing, now, effects)
                 });
@@ -349,6 +352,16 @@ impl Acd {
             }
         };
         self.queues.iter().map(view).collect()
+    }
+
+    /// Takes back an [`Effect::Dial`]. The queue dials no customer before `until`, and keeps its order.
+    pub fn postpone_dial(&mut self, id: &ConversationId, until: Micros) {
+        self.agents.iter_mut().for_each(|agent| drop(agent.held_for.take_if(|held| held == id)));
+        let Some((queue, index)) = self.find(id) else { return };
+        queue.entries[index].offered.clear();
+        for outbound in queue.entries.iter_mut().filter_map(|entry| entry.outbound.as_mut()) {
+            outbound.not_before = outbound.not_before.max(until);
+        }
     }
 }
 

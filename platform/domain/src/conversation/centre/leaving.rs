@@ -10,6 +10,7 @@ use crate::centre::acd::{Exit, Release, Request};
 use crate::centre::operation::Supervision;
 use crate::conversation::core::Core;
 use crate::conversation::{HangUpWhy, LegOutcome, Party, Segment, Timer};
+use crate::policy::Rule;
 
 impl Centre {
     /// A member has left or is to leave. Decides how the call continues.
@@ -154,6 +155,9 @@ impl Centre {
             (Some((queue, _)), Stage::Waiting(_)) if is_missed && member.part == Part::Offered => {
                 Release::Missed { queue }
             }
+            (_, Stage::Waiting(_)) if own_outcome.as_ref().is_some_and(lacks_channel) => {
+                Release::NoChannel
+            }
             _ if own_outcome.is_some() && member.part == Part::Offered => Release::Unavailable,
             _ => Release::Withdrawn,
         };
@@ -174,4 +178,10 @@ fn is_miss(outcome: &LegOutcome) -> bool {
     let is_declined = outcome.termination.kind == EndKind::Rejected
         && (outcome.ring_at.is_some() || outcome.termination.sip_code == Some(603));
     is_declined || matches!(outcome.cause, CallCause::NoAnswer | CallCause::TimeOut)
+}
+
+/// A refusal names a limit or a policy rule.
+fn lacks_channel(outcome: &LegOutcome) -> bool {
+    outcome.termination.kind == EndKind::Refused
+        && matches!(Rule::by_name(&outcome.termination.text), None | Some(Rule::TrunksDown))
 }

@@ -14,6 +14,8 @@ use crate::event::EventBody;
 use crate::{Lang, Micros, Number};
 
 const CALL_BACK_REPEAT_S: u32 = 60;
+/// Legs kept for the overflow destination and for transfers.
+const OVERFLOW_LEGS: usize = 20;
 const CONNECTING_MS: u32 = 1_000;
 
 #[derive(Debug)]
@@ -206,7 +208,7 @@ impl Centre {
         decision: Decision,
         core: &mut Core,
     ) {
-        if self.is_waiting(visit) && agents.len() > core.spare_legs() {
+        if self.is_waiting(visit) && agents.len() + OVERFLOW_LEGS > core.spare_legs() {
             self.divert(Exit::Late, core);
         }
         if !self.is_waiting(visit) {

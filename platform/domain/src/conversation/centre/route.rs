@@ -128,6 +128,8 @@ impl Centre {
     pub(super) fn fall_back(&mut self, core: &mut Core) {
         if self.ivr.as_ref().is_some_and(Ivr::has_otherwise) {
             self.run_flow(ivr::Input::Failed, core);
+        } else if self.ivr.is_none() && core.is_up(self.customer()) {
+            self.say_goodbye(Segment::AgentsBusy, core);
         } else {
             self.end(EndedBy::Platform, HangUpWhy::Normal, core);
         }

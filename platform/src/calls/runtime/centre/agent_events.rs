@@ -5,6 +5,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 use yunling_app::agents;
 use yunling_app::ports::AgentRef;
+use yunling_app::ports::Centre;
 use yunling_domain::centre::acd::Release;
 use yunling_domain::centre::{Name, PhoneType, acd};
 use yunling_domain::conversation::centre::{AgentEvent, CallEvent, LegRole, Subtype};
@@ -45,11 +46,17 @@ impl Task<'_> {
             Some(centre) => centre.customer.clone(),
             None => self.leg(Party::CALLEE).row.to_shown.clone(),
         };
+        let is_masked = self.live.view.lock().masked;
         Arc::clone(self.customer.get_or_insert_with(|| {
             Arc::new(Customer {
-                token: agents::number_token(&self.context.app, &self.row.queued.account, &number),
+                token: agents::number_token(
+                    &self.context.app,
+                    &self.row.queued.account,
+                    &number,
+                    is_masked,
+                ),
                 number,
-                is_masked: self.live.view.lock().masked,
+                is_masked,
             })
         }))
     }
@@ -137,7 +144,7 @@ impl Task<'_> {
             return;
         }
         // An agent is busy during any call to their PSTN phone.
-        if status == CallStatus::Initiated {
+        if status == CallStatus::Initiated && hub.is_enabled() {
             let agent = self.context.app.directory().account(&row.account).and_then(|account| {
                 Some(Name::from(account.agent_phones.agent_at(&leg.row.to_number)?.as_str()))
             });
@@ -148,7 +155,13 @@ impl Task<'_> {
             self.leg_mut(party).occupies = agent;
         }
         let is_click = self.centre.is_none() && row.lane == AttemptLane::Talk;
-        if is_click && let Some(agent) = self.leg(Party::CALLER).occupies.clone() {
+        // An agent's events describe one call at a time.
+        let is_current = |agent: &Name| {
+            hub.agent(&row.account, agent)
+                .is_some_and(|view| view.conversation.as_ref() == Some(&row.conversation_id))
+        };
+        if is_click && let Some(agent) = self.leg(Party::CALLER).occupies.clone().filter(is_current)
+        {
             self.report_click(agent, party, status);
         }
         let Some(agent) = self.leg(party).occupies.clone() else { return };

@@ -205,8 +205,12 @@ impl Task<'_> {
             return self.feed_next(now, message);
         }
         // Of the operations, a notice or click-to-call on an agent's phone has only `hangup`.
-        let is_hang_up =
-            matches!(message, Message::Command(_, Command::Control(CallControl::HangUp)));
+        let is_hang_up = match message {
+            Message::Command(agent, Command::Control(CallControl::HangUp)) => {
+                self.legs.iter().take(2).any(|leg| leg.occupies.as_ref() == Some(&agent))
+            }
+            _ => false,
+        };
         if is_hang_up {
             self.live.cancel.cancel();
         }

@@ -45,9 +45,9 @@ impl Task<'_> {
         if party != Party::FIRST {
             self.add_leg(party, side, Some(info), None);
         }
-        let leg = self.leg_mut(party);
+        let (permit, leg) = (self.centre().permit.take(), self.leg_mut(party));
         match target {
-            Target::Number { .. } => leg.row.from_number = from,
+            Target::Number { .. } => (leg.row.from_number, leg.permit) = (from, permit),
             Target::Phone { auto_answer } => leg.auto_answer = auto_answer,
             Target::Incoming => self.accept(at, party).await,
         }

@@ -47,6 +47,8 @@ pub(crate) struct CentreCall {
     pub(crate) caller_id: Option<Number>,
     pub(crate) caller_id_pool: Option<String>,
     pub(crate) invite: Option<Box<Invite>>,
+    /// The channel that is reserved for the first leg.
+    pub(crate) permit: Option<Permit>,
     pub(crate) pending: Pending,
 }
 
@@ -80,6 +82,7 @@ impl CentreCall {
             caller_id: None,
             caller_id_pool: None,
             invite: None,
+            permit: None,
             pending: Pending::default(),
         })
     }

@@ -108,3 +108,15 @@ fn a_web_phone_with_auto_answer_connects_after_a_tone() {
     assert_eq!(rig.call("q").phone("a").target, Target::Phone { auto_answer: true });
     rig.answer("a").hears("a=Beep").after(1).hears("a=c0").got("a", "up/2");
 }
+
+#[test]
+fn without_a_free_channel_pstn_agents_wait_and_others_do_not() {
+    let full = crate::Termination {
+        text: "account".to_owned(),
+        ..crate::Termination::new(crate::EndKind::Refused)
+    };
+    let mut rig =
+        Rig::queue(json!({}), json!({"a": {"phone": "pstn"}, "b": {"phone": "pstn"}, "d": {}}));
+    rig.call("q").rings("a:0").signal("a", crate::conversation::LegInput::Ended(full)).rings("d:0");
+    rig.call("q").rings("d:0").after(6).rings("a:1 d:0");
+}
