@@ -40,7 +40,7 @@ impl CallerIdPoolDoc {
     /// As campaigns choose among them.
     pub(crate) fn lines(&self) -> Lines {
         Lines {
-            numbers: self.numbers.iter().map(ToString::to_string).collect(),
+            numbers: self.numbers.iter().map(|number| number.0.0.stored()).collect(),
             rotate: self.rotate.unwrap_or(false),
             sticky: self.sticky.unwrap_or(false),
             local_presence: self.local_presence.unwrap_or(false),
