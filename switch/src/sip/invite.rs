@@ -189,7 +189,9 @@ impl Invite {
     pub(crate) fn supported(&self) -> Option<String> {
         let timer = (self.session_timer != SessionTimer::Off).then_some(TIMER);
         let reliable = (self.reliable != ReliableProvisionals::Off).then_some(RELIABLE);
-        let options: Vec<&str> = timer.into_iter().chain(reliable).collect();
+        // Some phones put Replaces in a REFER only if the consulted party advertises it.
+        let replaces = self.is_phone.then_some("replaces");
+        let options: Vec<&str> = timer.into_iter().chain(reliable).chain(replaces).collect();
         (!options.is_empty()).then(|| options.join(", "))
     }
 
