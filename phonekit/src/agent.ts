@@ -9,6 +9,7 @@ import { WebPhone } from "./webphone/phone.js";
 
 const WEB_PHONE = "3";
 const NEEDS_PHONE = ["callOut", "answer", "monitor", "whisper", "barge"];
+const STATUS_CHANGES = ["ready", "pause", "logout"];
 const PREPARE_MS = 8000;
 
 export interface Host {
@@ -84,7 +85,11 @@ export class Agent {
     }
     if (!this.connection.isOnline) throw new Failure("disconnected");
     if (op === "login" && String(params.phoneType) === WEB_PHONE) return this.loginWebPhone(params);
-    if (NEEDS_PHONE.includes(op) && this.usesWebPhone && !this.phone.isAttached) await within(PREPARE_MS, this.phone.connect());
+    if (this.usesWebPhone && !this.phone.isAttached) {
+      if (NEEDS_PHONE.includes(op)) await within(PREPARE_MS, this.phone.connect());
+      // The server pauses an agent who is ready before the page attaches. All three wait, to stay in order.
+      if (STATUS_CHANGES.includes(op)) await within(PREPARE_MS, this.phone.connect()).catch(() => undefined);
+    }
     const reply = await this.connection.request(op, params);
     if (reply.statusCode === SUCCESS && this.state) {
       // These two have no event.

@@ -32,7 +32,9 @@ export class WebPhone {
 
   configure(account: AuthData): void {
     const current = this.registration?.account;
-    if (current?.sipNumber !== account.sipNumber || current?.wsAddr !== account.wsAddr) this.disconnect();
+    const hasChanged = current?.sipNumber !== account.sipNumber || current?.wsAddr !== account.wsAddr;
+    // After a lost call, the SIP socket has probably died with the CTI socket. Testing it would take 5 s.
+    if (hasChanged || (!this.call && !this.isAttached)) this.disconnect();
     this.account = account;
     this.registration?.setPassword(account.sipPwd);
     this.detach();
