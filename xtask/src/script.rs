@@ -107,6 +107,19 @@ pub(crate) const SCRIPTS: &[Script] = &[
         postgres: false,
     },
     Script {
+        name: "webphone",
+        commands: &[&[
+            "node",
+            "--test",
+            "--test-reporter=./xtask/node/reporter.mjs",
+            "phonekit/test/e2e/main.mjs",
+        ]],
+        tools: provision::BROWSER,
+        npm: &["phonekit"],
+        python: None,
+        postgres: false,
+    },
+    Script {
         name: "examples",
         commands: &[
             BUILD_SDK,

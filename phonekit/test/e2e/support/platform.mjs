@@ -1,0 +1,106 @@
+// What all tests share: the server, the simulated carrier, a CRM site and Chromium.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { createInterface } from "node:readline";
+import { json } from "node:stream/consumers";
+import { unzipSync } from "fflate";
+import { chromium } from "playwright-core";
+import { bindUdp, claimPorts, listen, LOOPBACK } from "./net.mjs";
+import { eventually, until } from "./wait.mjs";
+
+const TYPES = { js: "text/javascript", css: "text/css", wav: "audio/wav" };
+const FLAGS = [
+  "--disable-gpu",
+  "--use-fake-device-for-media-stream",
+  "--deny-permission-prompts",
+  "--allow-loopback-in-peer-connection",
+  "--test-third-party-cookie-phaseout",
+  `--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE ${LOOPBACK}`,
+];
+
+export class Platform {
+  /** The CRM site, by path. */
+  files = {};
+  carrierEvents = [];
+  callbacks = [];
+  #children = [];
+
+  async start(tenants) {
+    this.folder = mkdtempSync(`${tmpdir()}/yunling-webphone-`);
+    const first = await claimPorts();
+    [this.httpPort, this.sipPort, this.carrierPort] = [first, first + 1, first + 2];
+    this.url = `http://${LOOPBACK}:${this.httpPort}`;
+    this.crmPort = await listen(createServer((request, response) => this.#serveCrm(request, response)));
+    // Another host name than the server's, so the two are different sites.
+    this.crm = `http://localhost:${this.crmPort}`;
+    this.silentStun = await bindUdp();
+    await this.#startCarrier(`${first + 600}-${first + 997}`);
+    this.#startServer(tenants, `${first + 10}-${first + 599}`);
+    this.browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium", args: FLAGS });
+    // Shared, because each profile costs seconds of CPU.
+    this.context = await this.browser.newContext({ permissions: ["microphone"], viewport: { width: 900, height: 240 } });
+    await this.context.newPage();
+    const served = await eventually(async () => (await fetch(`${this.url}/PhoneKit.zip`)).arrayBuffer());
+    this.files = unzipSync(new Uint8Array(process.env.PHONEKIT_ZIP ? readFileSync(process.env.PHONEKIT_ZIP) : served));
+  }
+
+  async stop() {
+    await this.browser?.close();
+    await Promise.all(this.#children.map((child) => child.kill("SIGKILL") && once(child, "exit")));
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+
+  #spawn(...args) {
+    if (!process.env.YUNLING_BIN) throw new Error("set YUNLING_BIN, or run `cargo xtask test webphone`");
+    const child = spawn(process.env.YUNLING_BIN, args, { stdio: ["ignore", "pipe", "inherit"] });
+    process.on("exit", () => child.kill("SIGKILL"));
+    child.on("exit", (code, signal) => {
+      if (child.killed) return;
+      console.error(`yunling ${args[0]} exited with ${code ?? signal}`);
+      process.exit(1);
+    });
+    this.#children.push(child);
+    return createInterface(child.stdout);
+  }
+
+  async #startCarrier(rtp) {
+    const address = `${LOOPBACK}:${this.carrierPort}`;
+    const lines = this.#spawn("carrier-sim", "--listen", address, "--rtp", rtp, "--record", `${this.folder}/heard`, "--events", "-");
+    lines.on("line", (line) => line.startsWith("{") && this.carrierEvents.push(JSON.parse(line)));
+    await until("the carrier", () => this.carrierEvents.length);
+  }
+
+  #startServer(tenants, ports) {
+    const write = (name, document) => {
+      writeFileSync(`${this.folder}/${name}`, JSON.stringify(document, null, 1));
+      return `${this.folder}/${name}`;
+    };
+    const trunk = { name: "carrier", uri: `sip:${LOOPBACK}:${this.carrierPort};transport=udp`, max_calls: 100, max_cps: 50, number_format: "national" };
+    const config = write("yunling.yaml", {
+      node: "10000",
+      data_dir: this.folder,
+      database: { url: `sqlite://${this.folder}/yunling.db` },
+      http: { listen: `${LOOPBACK}:${this.httpPort}` },
+      sip: { listen: [`udp:${LOOPBACK}:${this.sipPort}`] },
+      rtp: { address: LOOPBACK, ports },
+      phones: { ice_servers: [{ urls: [`stun:${LOOPBACK}:${this.silentStun.address().port}`] }] },
+      calls: { campaign_hours: { from: "00:00", to: "24:00" } },
+      callbacks: { allow: [`${LOOPBACK}/32`] },
+      resources: [write("resources.yaml", { trunks: [trunk], accounts: tenants.map((tenant) => tenant.document()) })],
+      log: { filter: "warn" },
+    });
+    this.#spawn("serve", "--config", config).on("line", console.error);
+  }
+
+  async #serveCrm(request, response) {
+    if (request.method === "POST") {
+      this.callbacks.push(await json(request).catch(() => ({})));
+      return response.end();
+    }
+    const body = this.files[request.url.slice(1)];
+    response.writeHead(body ? 200 : 404, { "content-type": TYPES[request.url.split(".").pop()] ?? "text/html; charset=utf-8" }).end(body);
+  }
+}
