@@ -91,10 +91,9 @@ export class Agent {
       if (STATUS_CHANGES.includes(op)) await within(PREPARE_MS, this.phone.connect()).catch(() => undefined);
     }
     const reply = await this.connection.request(op, params);
-    if (reply.statusCode === SUCCESS && this.state) {
-      // These two have no event.
-      if (op === "conference") this.state.isConference = true;
-      if (op === "disposition") this.state.disposition = String(params.disposition);
+    // A disposition has no event.
+    if (op === "disposition" && reply.statusCode === SUCCESS && this.state) {
+      this.state.disposition = String(params.disposition);
       this.host.changed();
     }
     return reply;

@@ -51,6 +51,8 @@ export function reduce(state: AgentState, { name, data }: ServerEvent, now: numb
       return { ...state, isHeld: data.isHeld === "1" };
     case "mute":
       return { ...state, isMuted: data.isMuted === "1" };
+    case "conference":
+      return { ...state, isConference: true };
     case "supervise":
       if (data.state === "ended") return { ...state, ...NO_CALL, supervision: undefined };
       return { ...state, supervision: data, callSince: state.callSince ?? now };

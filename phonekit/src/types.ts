@@ -112,6 +112,7 @@ export interface Events {
   conn: ConnEvent;
   hold: { isHeld: Flag };
   mute: { isMuted: Flag };
+  conference: { conversationSid: string };
   supervise: SuperviseEvent;
   warning: WarningEvent;
 }

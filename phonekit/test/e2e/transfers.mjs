@@ -1,5 +1,5 @@
 // Calls with several agents: the events that each gets, and who hears whom.
-import { scenario } from "./support/tenant.mjs";
+import { IFRAME, scenario, SCRIPT_TAGS } from "./support/tenant.mjs";
 import { hearEachOther, hears, MUSIC } from "./support/tones.mjs";
 
 const [CONNECTED, IDLE] = [{ callState: "connected" }, { callState: "idle" }];
@@ -96,6 +96,24 @@ scenario("a conference connects all three, and continues when either agent leave
   await b.ok("hangup");
   await b.gets("call", "completed/4", IDLE);
   await t.customer.isHungUp();
+});
+
+scenario("after a reload, the toolbar tells a conference from a private consultation", async (t) => {
+  const a = await t.signIn("1001", { html: SCRIPT_TAGS + IFRAME });
+  await t.callIn(a);
+  for (const isConference of [true, false]) {
+    await a.ok("consult", { number: t.outside.number });
+    await t.outside.answer();
+    await a.gets("call", "up/5");
+    if (isConference) await a.ok("conference");
+    await a.page.reload();
+    await a.ok("initial");
+    await a.gets("call", "answered/2 answered/5", { isResumed: "1" });
+    await hearEachOther(a, t.outside, ...(isConference ? [t.customer] : []));
+    await a.shows("hint", isConference ? "三方通话" : "咨询中");
+    await a.toolbar("consultCancel").click();
+    await a.gets("call", "completed/5");
+  }
 });
 
 scenario("a supervisor monitors, whispers and barges in", { hasRoles: true }, async (t) => {

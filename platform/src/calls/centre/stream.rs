@@ -58,6 +58,7 @@ impl Event {
 enum Slot {
     Call,
     SideCall,
+    Conference,
     Hold,
     Mute,
     Supervise,
@@ -236,6 +237,7 @@ impl Stream {
                 (self.is_held, data["isHeld"]) = (on, flag(on));
                 ("hold", Slot::Hold)
             }
+            AgentEvent::Conference => ("conference", Slot::Conference),
             AgentEvent::Mute(on) => {
                 data["isMuted"] = flag(on);
                 ("mute", Slot::Mute)
@@ -252,6 +254,7 @@ impl Stream {
             self.forget_call();
         } else if is_over {
             self.current.remove(&slot);
+            self.current.remove(&Slot::Conference);
         } else {
             self.current.insert(slot, event);
         }

@@ -138,6 +138,7 @@ impl Centre {
                     .for_each(|second| second.part = Part::Consulted { is_in_conference: true });
                 self.change_leg(second, core, |leg| leg.role = LegRole::Handler);
                 self.hold(false, core);
+                member.notify(AgentEvent::Conference, core);
             }
             (CallControl::SendDtmf(digits), second) if is_owner => core.put(Effect::SendDtmf(
                 second.map_or(self.customer(), |(second, _)| second),

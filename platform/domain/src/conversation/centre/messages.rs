@@ -173,6 +173,7 @@ pub enum AgentEvent {
     Call(CallEvent),
     Hold(bool),
     Mute(bool),
+    Conference,
     Supervise { mode: Supervision, state: &'static str, agent: Name },
 }
 

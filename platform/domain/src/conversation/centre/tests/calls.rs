@@ -163,12 +163,13 @@ fn a_consultation_ends_for_all_when_the_customer_leaves() {
 #[test]
 fn a_conference_continues_when_either_agent_leaves() {
     let mut rig = consulting();
-    rig.op("a", "conference").hears("c0=a+b, a=c0+b, b=c0+a").got("a", "").got("b", "");
+    rig.op("a", "conference").hears("c0=a+b, a=c0+b, b=c0+a").got("a", "Conference").got("b", "");
     rig.bye("a").hears("c0=b, b=c0").got("a", "completed/5 completed/2");
     rig.bye("b").got("b", "completed/4");
     let mut rig = consulting();
     rig.op("a", "conference").op("a", "holdCall").hears("c0=HoldMusic, a=b");
-    rig.bye("b").hears("c0=HoldMusic").got("a", "Hold(true) completed/5").got("b", "completed/4");
+    rig.bye("b").hears("c0=HoldMusic").got("b", "completed/4");
+    rig.got("a", "Conference Hold(true) completed/5");
 }
 
 #[test]
