@@ -1,18 +1,21 @@
 //! Inbound callers on the simulated carrier.
 
 use std::net::SocketAddr;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail, ensure};
+use futures_util::{StreamExt as _, TryStreamExt as _, stream};
 use serde_json::json;
 use yunling_carrier_sim::{CallState, Carrier, Client, Dial, Options};
 
 use crate::told;
 
-const POLL: Duration = Duration::from_millis(7);
+const POLL: Duration = Duration::from_millis(20);
+const CONCURRENT_DIALS: usize = 4;
+const CONCURRENT_QUERIES: usize = 50;
 
 /// Arguments of `callers`. Standard input: `dial N` places calls until N are answered; `report`
-/// prints how many milliseconds of audio each caller has heard.
+/// prints `[clock, audio heard]` in milliseconds for each caller.
 #[derive(clap::Args)]
 pub(crate) struct Callers {
     /// The node's SIP address
@@ -32,22 +35,24 @@ impl Callers {
         let client = Client::new(carrier.address());
         tokio::spawn(carrier.serve(std::future::pending()));
         told::tell(&json!({ "at": "ready" }));
-        let mut numbers = Vec::new();
+        let (mut placed, epoch) = (0, Instant::now());
         // Blocks only the main thread; the carrier runs on the worker.
         for order in told::lines() {
             if let Some(count) = order.strip_prefix("dial ") {
-                for index in numbers.len()..count.parse()? {
-                    let number = format!("138{index:06}00");
-                    call(client, &number, Dial::new(self.sip, &self.hotline)).await?;
-                    numbers.push(number);
-                }
+                let indexes = placed..count.parse()?;
+                placed += indexes.len();
+                let calls =
+                    indexes.map(|index| call(client, index, Dial::new(self.sip, &self.hotline)));
+                stream::iter(calls).buffered(CONCURRENT_DIALS).try_collect::<()>().await?;
                 told::tell(&json!({ "at": "answered" }));
             } else if order == "report" {
-                let mut heard_ms = Vec::new();
-                for number in &numbers {
-                    heard_ms.push(client.status(number).await?.speech_ms);
-                }
-                told::tell(&json!({ "at": "report", "heard_ms": heard_ms }));
+                let queries = (0..placed).map(async |index| {
+                    let status = client.status(&number(index)).await?;
+                    anyhow::Ok((epoch.elapsed().as_millis(), status.speech_ms))
+                });
+                let legs: Vec<_> =
+                    stream::iter(queries).buffered(CONCURRENT_QUERIES).try_collect().await?;
+                told::tell(&json!({ "at": "report", "legs": legs }));
             } else {
                 bail!("unknown order {order:?}");
             }
@@ -56,7 +61,12 @@ impl Callers {
     }
 }
 
-async fn call(client: Client, number: &str, dial: Dial) -> Result<()> {
+fn number(index: usize) -> String {
+    format!("138{index:06}00")
+}
+
+async fn call(client: Client, index: usize, dial: Dial) -> Result<()> {
+    let number = &number(index);
     let mut status = client.dial(number, dial).await?;
     while status.state != CallState::Answered {
         ensure!(status.state != CallState::Ended, "the call from {number} failed: {status:?}");

@@ -29,7 +29,7 @@ const POLL: Duration = Duration::from_millis(20);
 type WebSocket = WebSocketStream<TcpStream>;
 
 /// Arguments of `agents`. Standard input: `login NUMBER TOKEN` adds an agent; `call` connects the
-/// agents in pairs; `report` prints how many milliseconds of audio each has received; `events N`
+/// agents in pairs; `report` prints `[clock, audio heard]` in milliseconds for each; `events N`
 /// times N status changes.
 #[derive(clap::Args)]
 pub(crate) struct Agents {
@@ -68,9 +68,9 @@ impl Agents {
                 }
                 ["call"] => call(&agents).await?,
                 ["report"] => {
-                    let heard_ms: Vec<_> =
-                        agents.iter().map(|agent| agent.leg.heard_ms()).collect();
-                    json!({ "at": "report", "heard_ms": heard_ms })
+                    let now_ms = epoch.elapsed().as_millis();
+                    let legs = agents.iter().map(|agent| (now_ms, agent.leg.heard_ms()));
+                    json!({ "at": "report", "legs": legs.collect::<Vec<_>>() })
                 }
                 ["events", count] => events(&agents, count.parse()?).await?,
                 _ => bail!("unknown order {order:?}"),

@@ -1,7 +1,7 @@
 //! What `bench queue` and `bench agents` share: options, the node and two measurements.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
@@ -120,21 +120,19 @@ impl Centre {
         peers: &mut Program,
         window: Duration,
     ) -> Result<(f64, Value)> {
-        let mut report = || -> Result<(Instant, Vec<f64>)> {
+        let mut report = || -> Result<Vec<[f64; 2]>> {
             peers.tell("report")?;
-            let heard_ms = peers.wait_for("report", TIMEOUT)?["heard_ms"].take();
-            Ok((Instant::now(), serde_json::from_value(heard_ms)?))
+            Ok(serde_json::from_value(peers.wait_for("report", TIMEOUT)?["legs"].take())?)
         };
-        let ((began, first), before) = (report()?, self.node.usage()?);
+        let (first, before) = (report()?, self.node.usage()?);
         std::thread::sleep(window);
-        let (spent, elapsed) = (self.node.usage()? - before, began.elapsed());
-        let heard_ms = report()?.1.into_iter().zip(first).map(|(last, first)| last - first);
-        let least_ms = heard_ms.reduce(f64::min).unwrap_or(0.0);
-        let window_ms = elapsed.as_millis() as f64;
-        ensure!(
-            least_ms >= MIN_AUDIO_SHARE * window_ms,
-            "a leg received only {least_ms} ms of audio in {window_ms} ms"
-        );
-        Ok((100.0 * spent.share(), json!({ "window_ms": window_ms, "least_audio_ms": least_ms })))
+        let spent = self.node.usage()? - before;
+        let shares =
+            first.into_iter().zip(report()?).map(|([began, heard_before], [ended, heard])| {
+                (heard - heard_before) / (ended - began)
+            });
+        let least = shares.reduce(f64::min).unwrap_or(0.0);
+        ensure!(least >= MIN_AUDIO_SHARE, "a leg received only {:.0}% of its audio", 100.0 * least);
+        Ok((100.0 * spent.share(), json!({ "least_audio_share": least })))
     }
 }
