@@ -14,7 +14,6 @@ use yunling_store::{Lane, StoreError};
 use crate::accounts::sign_in;
 use crate::auth::{Dial, ReadCalls};
 use crate::config::directory::Account;
-use crate::config::documents::Role;
 use crate::ports::AgentRef;
 use crate::secrets::{Plain, Sealed};
 use crate::{App, AppError, Granted};

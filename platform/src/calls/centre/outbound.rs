@@ -157,7 +157,9 @@ pub(super) fn dial(
     let permit = match channel(context, account, &pending.call, now) {
         _ if app.is_draining() => return state.acd.postpone_dial(&id, now.plus_ms(RETRY_MS)),
         Verdict::Wait(full) => {
-            return state.acd.postpone_dial(&id, full.until.unwrap_or(now.plus_ms(CHANNEL_POLL_MS)));
+            return state
+                .acd
+                .postpone_dial(&id, full.until.unwrap_or(now.plus_ms(CHANNEL_POLL_MS)));
         }
         Verdict::Pass(passed) => Some(passed.permit),
         // The call is refused again when it is dialled, and gets its CDR.
