@@ -100,7 +100,7 @@ const OWNERS: &[(&str, &[&str])] = &[
     ("rsipstack", &["yunling-switch"]),
     ("sea-orm", &["yunling-store"]),
     ("sea-orm-migration", &["yunling-store"]),
-    ("str0m", &["yunling-switch"]),
+    ("str0m", &["yunling-switch", "yunling-bench"]),
 ];
 
 /// How many crates the table knows.
