@@ -45,6 +45,9 @@ const SIPP: Tool = Tool::new("sipp", &["sip-tester"], "plays the carrier in the 
 /// For the tests.
 pub(crate) const TESTS: &[Tool] = &[
     SIPP,
+    Tool::new("baresip", &["baresip-core"], "is a caller and an agent's SIP phone in the tests"),
+    Tool::new("twinkle-console", &["twinkle-console"], "is a second SIP phone in the tests"),
+    Tool::new("curl", &["curl"], "runs the commands that `yunling dev` prints"),
     Tool::new(
         "initdb",
         &["postgresql", "postgresql-client"],

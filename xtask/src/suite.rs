@@ -46,6 +46,9 @@ const BOTH_DATABASES: &[(&str, &[&str])] = &[
     ("crash_exports", &["push"]),
     ("crash_batch", &[]),
     ("crash_campaign", &[]),
+    ("inbound", &["is_recorded", "voicemail", "same_agent", "crash"]),
+    ("agents", &["wraps_up", "campaign"]),
+    ("sip_phones", &["restart"]),
 ];
 
 /// One line of the summary.

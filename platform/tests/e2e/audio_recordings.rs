@@ -12,7 +12,7 @@ use crate::support::node::Node;
 use crate::support::records::{self, text};
 use crate::support::sound::{RATE_HZ, seconds};
 use crate::support::steps;
-use crate::support::stereo::{Stereo, stretches};
+use crate::support::stereo::{Stereo, download, stretches};
 use crate::support::talks::{Talk, TalkWorld};
 use crate::support::tenant::{self, ACCOUNT, APPID};
 use crate::support::voices::{TO_CALLEE, TO_CALLER};
@@ -33,14 +33,6 @@ const SPOKEN_LATE_MS: u64 = 30;
 
 fn samples(ms: usize) -> usize {
     ms * RATE_HZ / 1_000
-}
-
-/// Downloads what a record's `recordingUrl` names, as anybody who has the link can.
-async fn download(url: &str) -> (u16, Vec<u8>) {
-    let client = reqwest::Client::builder().no_proxy().build().unwrap();
-    let answer = client.get(url).send().await.unwrap();
-    let status = answer.status().as_u16();
-    (status, answer.bytes().await.unwrap().to_vec())
 }
 
 async fn recording(name: &str, record: &Value) -> Stereo {

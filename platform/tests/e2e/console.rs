@@ -5,13 +5,8 @@
 
 use std::path::Path;
 use std::process::Command;
-use std::time::Instant;
 
-use crate::support::process::Process;
-use crate::support::{LOOK, PATIENCE};
-
-/// How the banner of `yunling dev` names where it is.
-const ADDRESS: &str = "http://127.0.0.1:";
+use crate::support::dev::Dev;
 
 macro_rules! journeys {
     ($($name:ident)+) => {$(
@@ -55,48 +50,19 @@ fn what_needs_no_browser() {
 
 /// Runs a journey with a product and a browser of its own.
 fn travel(journey: &str) {
-    let folder = tempfile::tempdir().unwrap();
-    let data = folder.path().join("data");
-    let arguments = ["dev", "--http", "127.0.0.1:0", "--data", data.to_str().unwrap()];
-    // Two that start at once would both find port 5060 free.
-    let starting =
-        std::fs::File::create(Path::new(env!("CARGO_TARGET_TMPDIR")).join("dev.lock")).unwrap();
-    starting.lock().unwrap();
-    let mut product = Process::start("yunling dev", &arguments, &folder.path().join("output"));
-    let url = address(&mut product);
-    drop(starting);
+    let dev = Dev::start();
     let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("../console/tests");
     let pictures = Path::new(env!("CARGO_TARGET_TMPDIR")).join("console");
     let travelled = Command::new("node")
-        .args(["run.mjs", journey, &url])
+        .args(["run.mjs", journey, &dev.url])
         .arg(&pictures)
         .current_dir(tests)
         .output()
         .expect("node is there: `cargo xtask test console` installs it");
-    // A killed `yunling dev` would leave its carrier simulator running.
-    tokio::runtime::Runtime::new().unwrap().block_on(product.terminate());
     assert!(
         travelled.status.success(),
         "{}{}",
         String::from_utf8_lossy(&travelled.stdout),
         String::from_utf8_lossy(&travelled.stderr)
     );
-}
-
-/// Where the product says that it is.
-fn address(product: &mut Process) -> String {
-    let patience = Instant::now() + PATIENCE;
-    loop {
-        product.assert_running();
-        let output = product.output();
-        if let Some((_, behind)) = output.split_once(ADDRESS) {
-            let port: String = behind.chars().take_while(char::is_ascii_digit).collect();
-            // The whole number is there once something stands behind it.
-            if port.len() < behind.len() {
-                return format!("{ADDRESS}{port}");
-            }
-        }
-        assert!(Instant::now() < patience, "`yunling dev` does not say where it is: {output}");
-        std::thread::sleep(LOOK);
-    }
 }

@@ -1,5 +1,6 @@
 //! End-to-end tests of the binary. Each module is a suite of `cargo xtask test`.
 
+mod agents;
 mod audio_click;
 mod audio_notice;
 mod audio_recordings;
@@ -22,10 +23,12 @@ mod crash_workers;
 mod delivery_callbacks;
 mod doctor;
 mod faults;
+mod inbound;
 mod media_library;
 mod otlp_traces;
 mod postgres_survival;
 mod restore;
+mod sip_phones;
 mod sip_traces;
 mod sipp_click;
 mod support;

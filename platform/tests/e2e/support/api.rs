@@ -110,6 +110,20 @@ impl Api {
         self.send(Method::GET, path, None).await
     }
 
+    /// Polls `path` until its body satisfies `is_so`, and returns that body.
+    pub(crate) async fn poll(&self, path: &str, is_so: impl Fn(&Value) -> bool) -> Value {
+        let deadline = std::time::Instant::now() + super::PATIENCE;
+        loop {
+            let reply = self.get(path).await;
+            assert_eq!(reply.status, 200, "{path}: {}", reply.body);
+            if is_so(&reply.body) {
+                return reply.body;
+            }
+            assert!(std::time::Instant::now() < deadline, "{path} is still {}", reply.body);
+            tokio::time::sleep(super::LOOK * 10).await;
+        }
+    }
+
     /// POST VoiceNotices with this body as it is.
     pub(crate) async fn post_notice(&self, body: &Value) -> Reply {
         let path = format!("/Accounts/{}/VoiceNotices", self.account);

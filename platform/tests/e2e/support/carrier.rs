@@ -142,25 +142,25 @@ impl Carrier {
         log.events.clone()
     }
 
-    /// The events of calls to this number.
+    /// The events of calls to or from this number.
     pub(crate) fn of(&self, to: &str) -> Vec<Value> {
-        self.events().into_iter().filter(|event| event["to"] == to).collect()
+        self.events().into_iter().filter(|event| event["handset"] == to).collect()
     }
 
-    /// The kinds of the events of calls to this number.
+    /// The kinds of the events of calls to or from this number.
     pub(crate) fn story(&self, to: &str) -> Vec<String> {
         self.of(to).iter().filter_map(|event| event["kind"].as_str().map(str::to_owned)).collect()
     }
 
-    /// How many events of that kind there are about calls to this number.
+    /// How many events of that kind there are about calls to or from this number.
     pub(crate) fn count(&self, to: &str, kind: &str) -> usize {
         self.of(to).iter().filter(|event| event["kind"] == kind).count()
     }
 
-    /// Waits for the first event of that kind about calls to this number.
+    /// Waits for the first event of that kind about calls to or from this number.
     pub(crate) async fn wait_for(&self, to: &str, kind: &str) -> Value {
         self.wait_until(&format!("{kind} for {to}"), PATIENCE, |events| {
-            events.iter().find(|event| event["to"] == to && event["kind"] == kind).cloned()
+            events.iter().find(|event| event["handset"] == to && event["kind"] == kind).cloned()
         })
         .await
     }

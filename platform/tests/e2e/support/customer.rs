@@ -22,6 +22,8 @@ use super::tenant::SECRET;
 pub(crate) enum Answer {
     /// Answers with this status.
     Status(u16),
+    /// 200 with this body.
+    Body(String),
     /// Answers with this status and `Retry-After`, seconds.
     RetryAfter(u16, u32),
     /// Says nothing until the other side gives up.
@@ -244,6 +246,10 @@ async fn converse(mut stream: TcpStream, shared: &Shared) {
             Answer::Slow(time) => {
                 tokio::time::sleep(time).await;
                 respond(&mut stream, 200, "").await
+            }
+            Answer::Body(body) => {
+                let head = format!("HTTP/1.1 200 Test\r\nContent-Length: {}\r\n\r\n", body.len());
+                stream.write_all((head + &body).as_bytes()).await
             }
             Answer::Drip(pause) => drip(&mut stream, pause).await,
             Answer::Hang => {

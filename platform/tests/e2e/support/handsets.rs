@@ -62,6 +62,11 @@ impl<'a> Handset<'a> {
         self.tell(json!("answer")).await;
     }
 
+    /// Hangs up, or cancels the call that it is placing.
+    pub(crate) async fn hang_up(&self) {
+        self.tell(json!("hang_up")).await;
+    }
+
     /// Waits for the first event of this kind.
     pub(crate) async fn wait_for(&self, kind: &str) -> Value {
         self.carrier.wait_for(&self.number, kind).await
@@ -110,7 +115,9 @@ impl<'a> Handset<'a> {
     /// The file of what it heard in its last call.
     fn notes(&self) -> Option<PathBuf> {
         let events = self.carrier.of(&self.number);
-        let call = events.iter().rfind(|event| event["kind"] == "invite")?["call"].as_str()?;
+        let is_invite =
+            |event: &&Value| event["kind"] == "invite" || event["kind"] == "invite_sent";
+        let call = events.iter().rfind(is_invite)?["call"].as_str()?;
         let name = format!("{}-{}.packets", self.number, call.replace('@', "_"));
         Some(self.carrier.recordings().join(name)).filter(|path| path.exists())
     }

@@ -8,7 +8,7 @@ use super::sound::{Law, RATE_HZ};
 
 /// A tone weaker than this was not meant: telephones speak with 6,000, prompts and tones with 4,500 or
 /// more, music with less at these frequencies.
-const AUDIBLE: f32 = 2_000.0;
+pub(super) const AUDIBLE: f32 = 2_000.0;
 /// Shorter than this it is a click's echo in the spectrum.
 const SHORTEST_US: i64 = 60_000;
 /// Shorter than this it is no pause: a packet may be late on a busy machine.
@@ -67,6 +67,11 @@ impl Heard {
         }
         stretches.retain(|stretch| stretch.end - stretch.start >= SHORTEST_US);
         stretches
+    }
+
+    /// The samples of each packet, in order of arrival.
+    pub(crate) fn frames(&self) -> Vec<&[i16]> {
+        self.packets.iter().map(|packet| packet.samples.as_slice()).collect()
     }
 
     /// The only stretch of this tone.

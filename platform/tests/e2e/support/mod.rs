@@ -7,15 +7,19 @@
 
 #![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
 
+pub(crate) mod agent;
 pub(crate) mod api;
 pub(crate) mod batch;
 pub(crate) mod campaign;
 pub(crate) mod carrier;
+pub(crate) mod centre;
 pub(crate) mod command;
 pub(crate) mod customer;
 pub(crate) mod deliveries;
+pub(crate) mod dev;
 pub(crate) mod dice;
 pub(crate) mod disk;
+pub(crate) mod ear;
 pub(crate) mod earpiece;
 pub(crate) mod handsets;
 pub(crate) mod hearing;
@@ -31,6 +35,7 @@ pub(crate) mod records;
 pub(crate) mod refused_start;
 pub(crate) mod results;
 pub(crate) mod sipp;
+pub(crate) mod softphone;
 pub(crate) mod sound;
 pub(crate) mod states;
 pub(crate) mod steps;

@@ -152,6 +152,11 @@ impl Node {
         format!("http://127.0.0.1:{}", self.ports.named(HTTP))
     }
 
+    /// Its SIP address, for UDP and TCP.
+    pub(crate) fn sip(&self) -> std::net::SocketAddr {
+        ([127, 0, 0, 1], self.ports.named(SIP)).into()
+    }
+
     /// The tenant's side of its interfaces, with the sample account's credentials.
     pub(crate) fn api(&self) -> Api {
         Api::new(&self.url())

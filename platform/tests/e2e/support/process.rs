@@ -20,16 +20,17 @@ pub(crate) struct Process {
 impl Process {
     /// Starts the product's binary with these arguments; its output is appended to a file.
     pub(crate) fn start(name: &'static str, arguments: &[&str], output: &Path) -> Self {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_yunling"));
+        command.args(arguments).env_remove("YUNLING_LOG").env("RUST_BACKTRACE", "1");
+        Self::spawn(name, command.stdin(Stdio::null()), output)
+    }
+
+    /// Starts any program in the same way.
+    pub(crate) fn spawn(name: &'static str, command: &mut Command, output: &Path) -> Self {
         let file = OpenOptions::new().create(true).append(true).open(output).unwrap();
-        let child = Command::new(env!("CARGO_BIN_EXE_yunling"))
-            .args(arguments)
-            .env_remove("YUNLING_LOG")
-            .env("RUST_BACKTRACE", "1")
-            .stdin(Stdio::null())
-            .stdout(file.try_clone().unwrap())
-            .stderr(file)
-            .spawn()
-            .expect("cargo built the binary before its tests");
+        let child = command.stdout(file.try_clone().unwrap()).stderr(file).spawn().unwrap_or_else(
+            |error| panic!("cannot start {name} (use `cargo xtask test`): {error}"),
+        );
         Self { name, child, output: output.to_owned() }
     }
 

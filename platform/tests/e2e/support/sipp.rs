@@ -1,4 +1,4 @@
-//! sipp, an independent user agent, as the called side of one call: a ladder of steps, each of which
+//! sipp, an independent user agent, as one side of a call: a ladder of steps, each of which
 //! must come as it is written. Its media are somebody else's ([`super::earpiece`]): sipp says where
 //! they are to go, and takes no part in them.
 
@@ -12,9 +12,11 @@ use tokio::process::{Child, Command};
 
 use super::earpiece::KEYS_TYPE;
 
-/// One step of a ladder, as the called side sees it.
+/// One step of a ladder, as sipp sees it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Rung {
+    /// We call `to`, get the final response `code`, and acknowledge it.
+    Call { from: &'static str, to: &'static str, code: u16 },
     /// The INVITE comes.
     Invite,
     /// A provisional or final response without a body.
@@ -102,6 +104,32 @@ const INVITE: &str = "<recv request=\"INVITE\"><action>
 <log message=\"[call_id]\"/>
 </action></recv>\n<Reference variables=\"1,2,3,4,6,7\"/>\n";
 
+/// Places a call, and keeps the dialog in the same variables as [`INVITE`].
+fn call(from: &str, to: &str, code: u16, media: u16) -> String {
+    let uri = format!("sip:{to}@[remote_ip]:[remote_port]");
+    let invite = request("INVITE", 1, &body(media, "sendrecv", 1))
+        .replace("[$2]", &uri)
+        .replace("[$3]", &format!("<sip:{from}@[local_ip]>"))
+        .replace("[$4]", &format!("<{uri}>"))
+        .replace("[last_Call-ID:]", "Call-ID: [call_id]");
+    let mut ack = request("ACK", 1, "");
+    if code >= 300 {
+        // This ACK belongs to the INVITE's transaction, three steps earlier.
+        ack = ack.replace("[$2]", &uri).replace("[branch]", "[branch-3]");
+    }
+    format!(
+        r#"{invite}<recv response="100" optional="true"/>
+<recv response="{code}"><action>
+<ereg regexp="&lt;(.*)&gt;" search_in="hdr" header="Contact:" assign_to="1,2"/>
+<ereg regexp="&lt;.*&gt;" search_in="hdr" header="From:" assign_to="3"/>
+<ereg regexp="[^ ].*" search_in="hdr" header="To:" assign_to="4"/>
+<log message="[call_id]"/>
+</action></recv>
+{ack}<Reference variables="1,2,3,4"/>
+"#
+    )
+}
+
 /// Something has to be answered so.
 fn answered(code: u16) -> String {
     format!("<recv response=\"100\" optional=\"true\"/>\n<recv response=\"{code}\"/>\n")
@@ -113,6 +141,10 @@ fn scenario(ladder: &[Rung], media: u16) -> String {
     let mut cseq = 0;
     for rung in ladder {
         let part = match rung {
+            Rung::Call { from, to, code } => {
+                cseq += 1;
+                call(from, to, *code, media)
+            }
             Rung::Invite => INVITE.to_owned(),
             Rung::Reply(code) => answer(*code, "", ""),
             Rung::Describe(code) => answer(*code, "", &body(media, "sendrecv", 1)),
@@ -197,6 +229,21 @@ impl Sipp {
         media: u16,
         ladder: &[Rung],
     ) -> Self {
+        let sipp = Self::spawn(name, folder, port, media, ladder, &["-i", "127.0.0.1", "-t", "u1"]);
+        super::until(&format!("{name} listens"), || listens(port)).await;
+        sipp
+    }
+
+    /// Starts sipp without waiting. `network` has its options for local address and transport, and
+    /// for a ladder that begins with [`Rung::Call`], the address to call.
+    pub(crate) fn spawn(
+        name: &str,
+        folder: &Path,
+        port: u16,
+        media: u16,
+        ladder: &[Rung],
+        network: &[&str],
+    ) -> Self {
         let file = folder.join(format!("{name}.xml"));
         std::fs::write(&file, scenario(ladder, media)).unwrap();
         let log = folder.join(format!("{name}.log"));
@@ -204,7 +251,8 @@ impl Sipp {
             .current_dir(folder)
             .arg("-sf")
             .arg(&file)
-            .args(["-i", "127.0.0.1", "-p", &port.to_string(), "-m", "1", "-t", "u1"])
+            .args(network)
+            .args(["-p", &port.to_string(), "-m", "1"])
             .args(["-cp", &(port + 1).to_string(), "-mp", &(port + 2).to_string()])
             .args(["-timeout", "60s", "-timeout_error", "-nostdin", "-trace_err"])
             .args(["-trace_logs", "-log_file"])
@@ -215,7 +263,6 @@ impl Sipp {
             .kill_on_drop(true)
             .spawn()
             .expect("sipp is installed (Debian package sip-tester)");
-        super::until(&format!("{name} listens"), || listens(port)).await;
         Self { name: name.to_owned(), child, port, log, cues: AtomicU32::new(0) }
     }
 

@@ -55,3 +55,11 @@ pub(crate) fn stretches(channel: &[i16], hz: u16) -> Vec<Range<usize>> {
     }
     stretches
 }
+
+/// Downloads what a record's `recordingUrl` names, as anybody who has the link can.
+pub(crate) async fn download(url: &str) -> (u16, Vec<u8>) {
+    let client = reqwest::Client::builder().no_proxy().build().unwrap();
+    let answer = client.get(url).send().await.unwrap();
+    let status = answer.status().as_u16();
+    (status, answer.bytes().await.unwrap().to_vec())
+}

@@ -154,6 +154,18 @@ impl<'a> Talk<'a> {
         record
     }
 
+    /// The details of its timeline events of one kind.
+    pub(crate) async fn timeline(&self, kind: &str) -> Vec<Value> {
+        let reply =
+            self.world.api.get(&format!("/api/v1/conversations/{}/timeline", self.sid)).await;
+        let events = reply.body["events"].as_array().unwrap_or_else(|| panic!("{reply:?}"));
+        events
+            .iter()
+            .filter(|event| event["kind"] == kind)
+            .map(|event| event["detail"].clone())
+            .collect()
+    }
+
     /// How many records it has: one, once it is over.
     pub(crate) fn records(&self) -> usize {
         self.told(CDR_PATH).len()

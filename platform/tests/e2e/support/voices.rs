@@ -44,7 +44,8 @@ pub(crate) fn library(folder: &Path) -> Value {
         .collect()
 }
 
-fn write(path: &Path, voice: &Voice) {
+/// Writes the tone as a WAV file.
+pub(super) fn write(path: &Path, voice: &Voice) {
     let spec = hound::WavSpec {
         channels: 1,
         sample_rate: u32::try_from(RATE_HZ).unwrap(),

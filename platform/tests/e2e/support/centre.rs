@@ -1,0 +1,181 @@
+//! A contact centre: a hotline that leads to the queue `support`, and the people who call it.
+
+use serde_json::{Value, json};
+
+use super::PATIENCE;
+use super::handsets::{CALLEE_HZ, CALLER_HZ, Handset, THIRD_HZ};
+use super::node::merge;
+use super::records::text;
+use super::talks::{CDR_PATH, STATUS_PATH, Talk, TalkWorld};
+use super::tenant::APPID;
+use super::voices::{self, Voice};
+use super::world::World;
+
+pub(crate) const HOTLINE: &str = "01080002000";
+pub(crate) const CUSTOMERS: [&str; 4] =
+    ["13800100051", "13800100052", "13800100053", "13800100054"];
+pub(crate) const SIP_PASSWORD: &str = "desk-phone-password";
+pub(crate) const AGENT_PATH: &str = "/agent";
+
+pub(crate) const MENUS: [Voice; 3] = [voices::GREET, voices::FAIL, voices::TO_CALLER];
+pub(crate) const MUSIC: Voice = voices::RINGBACK;
+pub(crate) const PROMPT: Voice = voices::TO_CALLEE;
+pub(crate) const GOODBYE: Voice = voices::LAST_MINUTE;
+
+/// An agent's number, PSTN phone and tone.
+#[derive(Clone, Copy)]
+pub(crate) struct Seat {
+    pub(crate) number: &'static str,
+    pub(crate) pstn: &'static str,
+    pub(crate) hz: u16,
+}
+
+pub(crate) const A: Seat = Seat { number: "1001", pstn: "13900100061", hz: CALLEE_HZ };
+pub(crate) const B: Seat = Seat { number: "1002", pstn: "13900100062", hz: THIRD_HZ };
+
+impl Seat {
+    /// The agent's document, with `fields` merged over it.
+    pub(crate) fn with(self, fields: Value) -> Value {
+        merged(
+            json!({ "number": self.number, "phone": "pstn", "pstn_number": self.pstn,
+            "queues": { "support": 1 } }),
+            &fields,
+        )
+    }
+
+    /// The document of an agent who takes calls without signing in.
+    pub(crate) fn off_duty(self) -> Value {
+        self.with(json!({ "reached_off_duty": true }))
+    }
+
+    /// The agent's PSTN phone, which rings until it is told to answer.
+    pub(crate) async fn phone(self, world: &World) -> Handset<'_> {
+        Handset::new(world.carrier(), self.pstn, self.hz, json!({})).await
+    }
+
+    /// The same phone, answering every call by itself.
+    pub(crate) async fn answering_phone(self, world: &World) -> Handset<'_> {
+        Handset::new(world.carrier(), self.pstn, self.hz, json!({ "ring_ms": 100 })).await
+    }
+}
+
+/// `base` with `fields` merged over it.
+pub(crate) fn merged(mut base: Value, fields: &Value) -> Value {
+    merge(&mut base, fields);
+    base
+}
+
+/// The hotline's document, with `fields` merged over it.
+pub(crate) fn hotline(fields: Value) -> Value {
+    merged(json!({ "number": HOTLINE, "application": APPID }), &fields)
+}
+
+/// The document of the queue `support`, with `fields` merged over it.
+pub(crate) fn queue(fields: Value) -> Value {
+    let base =
+        json!({ "name": "support", "application": APPID, "music": MUSIC.name, "ring_s": 120 });
+    merged(base, &fields)
+}
+
+/// The document of the flow `main`, which begins at the step `start`.
+pub(crate) fn flow(steps: Value) -> Value {
+    json!({ "name": "main", "application": APPID, "start": "start", "steps": steps })
+}
+
+/// A menu step with one key. Anything else leads to the step `end`.
+pub(crate) fn menu(voice: Voice, key: &str, next: &str) -> Value {
+    json!({ "menu": { "say": say(voice), "keys": { key: next }, "wait_s": 60, "otherwise": "end" } })
+}
+
+pub(crate) fn say(voice: Voice) -> Value {
+    json!([{ "type": "voice", "content": voice.name }])
+}
+
+/// Starts a world with `account` merged over the account's document. If that has flows, the hotline
+/// leads to `main`.
+pub(crate) async fn start(account: Value) -> TalkWorld {
+    start_with(account, |_| {}).await
+}
+
+/// As [`start`]; `change` then edits the whole document.
+pub(crate) async fn start_with(account: Value, change: impl Fn(&mut Value)) -> TalkWorld {
+    let to = match account.get("flows") {
+        Some(_) => json!({ "flow": "main" }),
+        None => json!({ "queue": "support" }),
+    };
+    let world = TalkWorld::start(super::campaign::always(), |document| {
+        let own = &mut document["accounts"][0];
+        let application = &mut own["applications"][0];
+        for (field, path) in [("agent_url", AGENT_PATH), ("recording_url", "/recording")] {
+            application[field] = text(application, "cdr_url").replace(CDR_PATH, path).into();
+        }
+        own["inbound_numbers"] = json!([hotline(json!({ "to": to }))]);
+        own["queues"] = json!([queue(json!({}))]);
+        merge(own, &account);
+        change(document);
+    });
+    Box::pin(world).await
+}
+
+/// The phone of one of the [`CUSTOMERS`].
+pub(crate) async fn customer(world: &World, index: usize) -> Handset<'_> {
+    Handset::new(world.carrier(), CUSTOMERS[index], CALLER_HZ, json!({})).await
+}
+
+/// A customer dials the hotline; `fields` are merged over the simulator's `dial` order.
+pub(crate) async fn dial(world: &World, index: usize, fields: Value) -> Handset<'_> {
+    let caller = customer(world, index).await;
+    let order = merged(json!({ "address": world.node.sip(), "to": HOTLINE }), &fields);
+    caller.tell(json!({ "dial": order })).await;
+    caller
+}
+
+/// A customer dials the hotline, and the call is accepted.
+pub(crate) async fn call_in(world: &World, index: usize) -> (Handset<'_>, Talk<'_>) {
+    (dial(world, index, json!({})).await, conversation(world, "from", CUSTOMERS[index]).await)
+}
+
+/// Waits for the first conversation whose status callbacks have this value.
+pub(crate) async fn conversation<'a>(world: &'a World, field: &str, value: &str) -> Talk<'a> {
+    Talk::of(world, text(&callback(world, STATUS_PATH, field, value).await, "conversationSid"))
+}
+
+/// Waits for the first callback on `path` that has this value, and checks its signature.
+pub(crate) async fn callback(world: &World, path: &str, field: &str, value: &str) -> Value {
+    let name = format!("callback to {path} with {field} {value:?}");
+    let found = world.customer.wait_until(&name, PATIENCE, |callbacks| {
+        callbacks.iter().find(|one| one.path == path && one.json()[field] == value).cloned()
+    });
+    let found = found.await;
+    found.verify().unwrap();
+    found.json()
+}
+
+/// Asserts that `actual` has the fields of `expected`, at any depth. Lists must be equally long.
+#[track_caller]
+pub(crate) fn assert_has(actual: &Value, expected: Value) {
+    assert!(has(actual, &expected), "expected {expected}\nin {actual}");
+}
+
+fn has(actual: &Value, expected: &Value) -> bool {
+    match (actual, expected) {
+        (Value::Object(_), Value::Object(fields)) => {
+            fields.iter().all(|(name, value)| has(&actual[name], value))
+        }
+        (Value::Array(actual), Value::Array(items)) => {
+            actual.len() == items.len() && actual.iter().zip(items).all(|(a, b)| has(a, b))
+        }
+        _ => actual == expected,
+    }
+}
+
+/// The path of a report on the last hour. The default range, today, would fail at midnight.
+pub(crate) fn report(name: &str) -> String {
+    let since = chrono::DateTime::from_timestamp_micros(super::earpiece::now_us() - 3_600_000_000);
+    format!("/api/v1/reports/{name}?since={}", since.unwrap().format("%FT%TZ"))
+}
+
+/// Waits until the queue report's totals satisfy `is_so`, and returns them.
+pub(crate) async fn queue_totals(world: &World, is_so: impl Fn(&Value) -> bool) -> Value {
+    world.api.poll(&report("queues"), |body| is_so(&body["total"])).await["total"].take()
+}
