@@ -9,7 +9,8 @@ const ROOT: &str = "platform/app/src/";
 const ORDER: &[&str] = &[
     "secrets", "config", "auth", "requests", "mail", "jobs", "accounts", "callbacks", "trunks",
     "compliance", "media", "provisioning", "recordings", "cdrs", "conversations", "notices",
-    "click_to_call", "agents", "batches", "campaigns", "request_log", "system",
+    "click_to_call", "agents", "batches", "campaigns", "ivr", "voicemail", "reports",
+    "request_log", "system",
 ];
 
 pub(super) fn breaches(source: &Source) -> Vec<String> {

@@ -265,6 +265,7 @@ mod tests {
             caller: Some("138 0010 0001".into()),
             user_data: Some("order 9".into()),
             ttl_s: Some(60),
+            agent_no: None,
         };
         let minted = sign(&world.app, &caller, &application, &wish).unwrap();
         assert!(minted.token.starts_with(PREFIX) && minted.token.len() < 500, "{minted:?}");

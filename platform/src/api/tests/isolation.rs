@@ -37,7 +37,14 @@ const WITH_A_SECRET: [&str; 4] =
     ["changeMyPassword", "beginSecondFactor", "confirmSecondFactor", "removeSecondFactor"];
 
 /// Operations that need the scope `calls:dial`.
-const DIALLING: [&str; 3] = ["createConversation", "actOnConversation", "mintBrowserToken"];
+const DIALLING: [&str; 6] = [
+    "performAgentAction",
+    "createQueueCall",
+    "cancelQueueCall",
+    "createConversation",
+    "actOnConversation",
+    "mintBrowserToken",
+];
 /// Numbers are lent: only the operator takes them back.
 const LENT: [&str; 4] =
     ["detachCallerId", "deleteCallerId", "detachInboundNumber", "deleteInboundNumber"];
@@ -231,6 +238,18 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
     let invitation = world.invited("li@example.com").await;
     super::resources::made(&world).await;
     super::resources::made_branch(&world).await;
+    crate::calls::Hub::without_calls(&world.app);
+    let post = async |path: &str, body: Value| {
+        let got = world.ask(Method::POST, path, &basic(ACCOUNT, TOKEN), body).await;
+        assert!(got.status.is_success(), "{}", got.text);
+        got
+    };
+    post("/api/v1/agents", json!({ "number": "2001", "user": AGENT })).await;
+    let queue_call = post(
+        "/api/v1/queue-calls",
+        json!({ "appSid": APPID, "queue": "support", "to": "13900100002" }),
+    )
+    .await;
     let (_, lower_reader) = world.key(&["notices:send"]).await;
     let (_, lower_sender) = world.key(&["calls:read"]).await;
     let (expired, ended) = (world.expired_bearer(OWNER).await, world.ended_bearer(OWNER).await);
@@ -275,6 +294,8 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
             ("pool", "north"),
             ("inboundNumber", "01080002000"),
             ("agentNumber", "1001"),
+            ("agentNo", "1001"),
+            ("queueCallId", queue_call.body["conversationSid"].as_str().unwrap()),
             ("queue", "support"),
             ("flow", "main"),
             ("schedule", "office"),

@@ -164,9 +164,21 @@ impl Hub {
     }
 
     /// Waits briefly for a node that is still starting.
+    async fn wait_for_start(&self) -> Result<(), AppError> {
+        tokio::time::timeout(START_TIMEOUT, self.started.cancelled())
+            .await
+            .map_err(|_| AppError::new(error_code::OVERLOADED))
+    }
+
     pub(crate) async fn ready(&self) -> Result<Arc<CallContext>, AppError> {
-        let _ = tokio::time::timeout(START_TIMEOUT, self.started.cancelled()).await;
+        self.wait_for_start().await?;
         self.context().ok_or_else(|| AppError::new(error_code::SHUTTING_DOWN))
+    }
+
+    /// Gives an app agents and queues, but no calls.
+    #[cfg(test)]
+    pub(crate) fn without_calls(app: &App) {
+        Self::new(app).started.cancel();
     }
 
     pub(super) fn asker(&self) -> &yunling_workers::Asker {

@@ -31,7 +31,8 @@ impl Centre for Hub {
         operation: Operation,
     ) -> Operating<'a> {
         Box::pin(async move {
-            let (context, AgentRef { account, application, number }) = (self.ready().await?, agent);
+            self.wait_for_start().await?;
+            let AgentRef { account, application, number } = agent;
             let view = |number: &str| self.agent(account, number);
             if let (Some(page), Operation::CallOut { .. } | Operation::Supervise { .. }) =
                 (page, &operation)
@@ -46,7 +47,9 @@ impl Centre for Hub {
                     self.journal.flush(STORE_TIMEOUT).await;
                 }
                 Operation::CallOut { number, user_data } => {
-                    return call_out(&context, agent, &number, user_data).await.map(Some);
+                    return call_out(&self.ready().await?, agent, &number, user_data)
+                        .await
+                        .map(Some);
                 }
                 Operation::Answer => self.answer(agent, page)?,
                 Operation::Disposition(disposition) => self.set_disposition(agent, disposition)?,
@@ -58,7 +61,8 @@ impl Centre for Hub {
                     {
                         agents::check_destination(&self.app, agent, "number", to)?;
                     }
-                    context
+                    self.ready()
+                        .await?
                         .conversations
                         .command(
                             account,
@@ -79,7 +83,8 @@ impl Centre for Hub {
                     if own.conversation.is_some_and(|own| own != id) {
                         return Err(Refused::InCall.into());
                     }
-                    context
+                    self.ready()
+                        .await?
                         .conversations
                         .command(
                             account,
