@@ -35,7 +35,8 @@ pub(crate) struct EventRouter {
 #[derive(Debug)]
 struct Mailbox {
     waiting: AtomicUsize,
-    sender: mpsc::UnboundedSender<Event>,
+    /// Boxed, because a channel allocates 32 slots at a time.
+    sender: mpsc::UnboundedSender<Box<Event>>,
 }
 
 /// A conversation's end of a route; gone when dropped.
@@ -43,7 +44,7 @@ struct Mailbox {
 pub(crate) struct Route {
     owner: Owner,
     mailbox: Arc<Mailbox>,
-    receiver: mpsc::UnboundedReceiver<Event>,
+    receiver: mpsc::UnboundedReceiver<Box<Event>>,
     routes: Arc<EventRouter>,
 }
 
@@ -88,7 +89,7 @@ impl EventSink for EventRouter {
             return;
         }
         // The receiver lives as long as the route; a failed send means that it has just ended.
-        let _ = mailbox.sender.send(event);
+        let _ = mailbox.sender.send(Box::new(event));
     }
 
     fn trunk(&self, event: TrunkEvent) {
@@ -168,7 +169,7 @@ impl Route {
     pub(crate) async fn next(&mut self) -> Event {
         let event = self.receiver.recv().await.expect("the route itself keeps a sender alive");
         self.mailbox.waiting.fetch_sub(1, Ordering::Relaxed);
-        event
+        *event
     }
 }
 
