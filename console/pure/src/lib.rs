@@ -1,6 +1,8 @@
 //! What of the console needs no browser, so that its tests need none either.
 
 mod difference;
+pub mod flow;
+pub mod layout;
 mod marked;
 mod named;
 mod order;
@@ -15,7 +17,7 @@ pub use marked::{Piece, marked};
 pub use named::named;
 pub use order::in_order;
 pub use place::{enter, field_at, put, rename, take_out, tidy};
-pub use rows::{push_row, renamed_row, row_name, rows};
+pub use rows::{duplicate_rows, push_row, renamed_row, row_name, rows};
 pub use sse::event;
 pub use wav::wav;
 pub use wave::outline;

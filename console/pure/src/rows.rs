@@ -1,6 +1,8 @@
 //! Maps as rows of a form. While a map is edited, each key starts with its row's position, so that
 //! rows keep their order and may have empty or equal names.
 
+use std::collections::BTreeSet;
+
 use serde_json::{Map, Value};
 
 /// Separates position and name. No stored text contains it.
@@ -38,6 +40,14 @@ pub fn rows(map: &Map<String, Value>, first: &str) -> Map<String, Value> {
     rows
 }
 
+/// The places, at or below `at`, of maps in which two rows have one name. Saving would drop one.
+pub fn duplicate_rows(value: &Value, at: &str) -> Vec<String> {
+    let Value::Object(map) = value else { return Vec::new() };
+    let names: BTreeSet<&str> = map.keys().map(|key| row_name(key)).collect();
+    let below = map.iter().flat_map(|(key, value)| duplicate_rows(value, &format!("{at}/{key}")));
+    below.chain((names.len() < map.len()).then(|| at.to_owned())).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -50,6 +60,7 @@ mod tests {
         push_row(&mut edited, "", json!(3));
         let keys: Vec<String> = edited.keys().cloned().collect();
         let mut document = Value::Object(edited);
+        assert_eq!(duplicate_rows(&json!({ "keys": document }), ""), ["/keys"]);
         for (key, name) in keys.iter().zip(["z", "b", "a"]) {
             crate::rename(&mut document, "", key, &renamed_row(key, name));
         }
