@@ -10,7 +10,7 @@ use crate::look::{self, Theme};
 use crate::page::{self, Entry};
 use crate::part::{icon, nothing, shown, waiting};
 use crate::session::{self, Who};
-use crate::words;
+use crate::{phone, words};
 
 /// The whole console. A change of the language or of the reader draws it anew.
 pub fn view() -> AnyView {
@@ -77,7 +77,7 @@ fn inside(me: &Me, drawn: RwSignal<u32>) -> AnyView {
                 </footer>
             </div>
         </aside>
-        <main id="content" tabindex="-1">{elsewhere()}{move || page::open(&path.read())}</main>
+        <main id="content" tabindex="-1">{elsewhere()}{move || page::open(&path.read())}{phone::dock()}</main>
     }
     .into_any()
 }

@@ -7,6 +7,7 @@ pub mod lang;
 pub mod look;
 pub mod page;
 pub mod part;
+mod phone;
 pub mod session;
 mod sheet;
 pub mod time;
@@ -28,6 +29,7 @@ pub fn start() {
         look::begin();
         address::begin();
         session::begin();
+        phone::begin();
         frame::view()
     });
     if let Some(coming) = document().get_element_by_id("coming") {

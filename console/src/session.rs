@@ -67,7 +67,8 @@ pub fn begin() {
     }
 }
 
-fn tab() -> Option<web_sys::Storage> {
+/// Storage that lasts as long as the browser tab.
+pub fn tab() -> Option<web_sys::Storage> {
     window().session_storage().ok()?
 }
 

@@ -1,7 +1,10 @@
 //! Words of the API that several pages show.
 
+use leptos::prelude::AnyView;
+
 use crate::api::types::Role;
 use crate::lang::t;
+use crate::part::{Tone, badge};
 
 /// What kind of request a call was made for.
 pub fn kind(kind: &str) -> &'static str {
@@ -11,6 +14,9 @@ pub fn kind(kind: &str) -> &'static str {
         "batch" => t("批量通知", "Batch"),
         "click" => t("点击呼叫", "Click-to-call"),
         "campaign" => t("外呼任务", "Campaign"),
+        "inbound" => t("呼入", "Inbound"),
+        "agent" => t("坐席外呼", "Agent call"),
+        "queue" => t("队列外呼", "Queue call"),
         _ => t("其他", "Other"),
     }
 }
@@ -19,6 +25,9 @@ pub fn kind(kind: &str) -> &'static str {
 pub fn party(party: &str) -> &'static str {
     match party {
         "caller" => t("主叫", "Caller"),
+        "agent" => t("坐席", "Agent"),
+        "customer" => t("客户", "Customer"),
+        "supervisor" => t("班长", "Supervisor"),
         "third_party" => t("第三方", "Third party"),
         _ => t("被叫", "Callee"),
     }
@@ -84,5 +93,27 @@ pub fn rule(name: &str) -> &str {
         "campaign_hours" => t("允许外呼的时段", "Hours in which campaigns may call"),
         "batch_hours" => t("批量外呼的时段", "Hours in which batches call"),
         _ => "",
+    }
+}
+
+/// What an agent is doing, as a badge.
+pub fn activity(activity: &str, pause_cause: Option<&str>) -> AnyView {
+    let cause = match pause_cause.unwrap_or_default() {
+        "break" => t("小休", "break"),
+        "meal" => t("用餐", "meal"),
+        "meeting" => t("会议", "meeting"),
+        "training" => t("培训", "training"),
+        "missed" => t("漏接", "missed calls"),
+        "unreachable" => t("掉线", "unreachable"),
+        other => other,
+    };
+    match activity {
+        "ready" => badge(Tone::Good, t("就绪", "Ready")),
+        "ringing" => badge(Tone::Busy, t("振铃中", "Ringing")),
+        "talking" => badge(Tone::Busy, t("通话中", "Talking")),
+        "wrap_up" => badge(Tone::Warn, t("话后整理", "Wrap-up")),
+        "paused" if cause.is_empty() => badge(Tone::Warn, t("暂停", "Paused")),
+        "paused" => badge(Tone::Warn, &format!("{}{cause}", t("暂停：", "Paused: "))),
+        _ => badge(Tone::Plain, t("未签入", "Signed out")),
     }
 }

@@ -16,6 +16,10 @@ impl Failure {
     pub fn of_answer(status: u16, body: &str) -> Self {
         let problem = serde_json::from_str::<Problem>(body).unwrap_or_default();
         if problem.title.is_empty() {
+            // The routes under /dev explain a bad request in plain text.
+            if status == 400 && !body.starts_with('<') {
+                return Self::told(t("请求无效", "Invalid request"), body);
+            }
             let title = t("服务器的回答无法理解", "The server's answer makes no sense");
             return Self::told(title, &format!("HTTP {status}"));
         }

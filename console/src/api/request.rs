@@ -53,6 +53,11 @@ impl<T> Request<T> {
         Self::new(method, address.to_owned())
     }
 
+    /// A POST that changes nothing, so the server need not store an idempotency key.
+    pub fn query(address: &str, body: &impl Serialize) -> Self {
+        Self { method: "POST", ..Self::to("GET", address) }.json(body)
+    }
+
     /// The same, where it is answered with something else: a plan.
     pub fn answered_with<U>(self) -> Request<U> {
         let Self { method, address, headers, body, anonymous, .. } = self;
@@ -112,6 +117,11 @@ impl<T> Request<T> {
     /// Path and query.
     pub fn address(&self) -> &str {
         &self.address
+    }
+
+    /// The body, if it is text.
+    pub fn text(&self) -> String {
+        self.body.as_string().unwrap_or_default()
     }
 
     /// The same as one would type it, with the placeholder of a credential.

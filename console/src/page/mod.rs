@@ -7,6 +7,7 @@ mod callbacks;
 mod calls;
 mod campaigns;
 mod conversation;
+mod desk;
 mod do_not_call;
 mod forgotten;
 mod jobs;
@@ -18,6 +19,7 @@ mod media;
 mod missing;
 mod overview;
 mod recordings;
+mod reports;
 mod resources;
 mod sign_in;
 mod system;
@@ -25,6 +27,8 @@ mod trunks;
 mod try_it;
 mod usage;
 mod users;
+mod voicemail;
+mod wallboard;
 mod welcome;
 
 use leptos::prelude::*;
@@ -114,6 +118,10 @@ fn entries() -> Vec<(&'static str, Vec<Entry>)> {
         (
             t("联络中心", "Contact centre"),
             vec![
+                entry("/desk", "phone", t("工作台", "Agent desk"), "calls:dial"),
+                entry("/wallboard", "live", t("实时监控", "Wallboard"), "calls:read"),
+                entry("/reports", "usage", t("报表", "Reports"), "calls:read"),
+                entry("/voicemail", "voicemail", t("语音留言", "Voicemail"), "recordings:read"),
                 entry("/agents", "agent", t("坐席", "Agents"), "settings:read"),
                 entry("/queues", "queue", t("队列", "Queues"), "settings:read"),
                 entry("/flows", "flow", t("语音导航", "Flows"), "settings:read"),
@@ -164,6 +172,10 @@ fn page(path: &str) -> AnyView {
         ["do-not-call"] => do_not_call::page(),
         ["media"] => media::page(),
         ["recordings"] => recordings::page(),
+        ["desk"] => desk::page(),
+        ["wallboard"] => wallboard::page(),
+        ["reports"] => reports::page(),
+        ["voicemail"] => voicemail::page(),
         ["callbacks"] => callbacks::page(),
         ["callbacks", id] => callbacks::one(&plain(id)),
         ["keys"] => keys::page(),

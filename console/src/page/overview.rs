@@ -11,7 +11,7 @@ use crate::api::types::{
 };
 use crate::lang::t;
 use crate::part::{
-    Bar, Tone, badge, bars, column, empty, head, link, load, nothing, section, table,
+    Bar, Tone, badge, bars, column, empty, figure, head, link, load, nothing, section, table,
 };
 use crate::{time, words};
 
@@ -73,7 +73,7 @@ fn figures(live: &LiveLoad, today: &CallDay, callbacks: &CallbackHealth) -> AnyV
             format!("{}{}", callbacks.failing.len(), t(" 个地址在失败", " failing"))
         };
         figure(
-            "/callbacks",
+            Some("/callbacks"),
             t("待送达回调", "Callbacks under way"),
             pending.to_string(),
             note.into_any(),
@@ -81,17 +81,13 @@ fn figures(live: &LiveLoad, today: &CallDay, callbacks: &CallbackHealth) -> AnyV
     });
     view! {
         <div class="figures">
-            {figure("/live", t("正在通话", "Live calls"), live.calls.to_string(), view! { {load}{limit}" "{queued} }.into_any())}
-            {figure("/calls", t("今日接通率", "Answer rate today"), rate, view! { {answered}{t(" 已接听", " answered")} }.into_any())}
-            {figure("/calls?result=0", t("今日通话时长", "Talk time today"), talked, mean.into_any())}
+            {figure(Some("/live"), t("正在通话", "Live calls"), live.calls.to_string(), view! { {load}{limit}" "{queued} }.into_any())}
+            {figure(Some("/calls"), t("今日接通率", "Answer rate today"), rate, view! { {answered}{t(" 已接听", " answered")} }.into_any())}
+            {figure(Some("/calls?result=0"), t("今日通话时长", "Talk time today"), talked, mean.into_any())}
             {pending}
         </div>
     }
     .into_any()
-}
-
-fn figure(to: &'static str, name: &'static str, value: String, note: AnyView) -> AnyView {
-    view! { <a class="panel" href=to><h2>{name}</h2><strong class="num">{value}</strong><p class="num">{note}</p></a> }.into_any()
 }
 
 fn receivers(callbacks: CallbackHealth) -> AnyView {

@@ -45,7 +45,7 @@ where
         let turn = load.turn.get();
         let request = ask();
         let address = request.address().to_owned();
-        let now = format!("{turn} {address}");
+        let now = format!("{turn} {address} {}", request.text());
         if asked.get_value() == now {
             return;
         }
@@ -117,6 +117,11 @@ impl<T: Clone + Send + Sync + 'static> Load<T> {
     /// Whether there is an answer, be it a failure, tracked.
     pub fn is_answered(self) -> bool {
         self.answer.with(Option::is_some)
+    }
+
+    /// Whether a request is in flight, tracked.
+    pub fn is_busy(self) -> bool {
+        self.busy.get()
     }
 
     /// The last good answer, tracked.

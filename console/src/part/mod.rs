@@ -27,7 +27,7 @@ pub use copy::{copy, id};
 pub use dialog::{confirm, dialog};
 pub use field::{Field, area, check, choice, file, moment, number, secret, text};
 pub use icon::icon;
-pub use listen::listen;
+pub use listen::{listen, listen_then};
 pub use listing::listing;
 pub use load::{Load, load, trouble, waiting};
 pub use menu::menu;
@@ -74,4 +74,14 @@ pub fn section(title: &'static str, content: AnyView) -> AnyView {
 /// A link that looks like a button; `icon` may be `""`.
 pub fn link(to: &str, sign: &'static str, text: &'static str) -> AnyView {
     view! { <a class="button" href=to.to_owned()>{icon(sign)}{text}</a> }.into_any()
+}
+
+/// A key figure in a `figures` row. With `to`, it links to the details.
+pub fn figure(
+    to: Option<&'static str>,
+    name: &'static str,
+    value: String,
+    note: AnyView,
+) -> AnyView {
+    view! { <a class="panel" href=to><h2>{name}</h2><strong class="num">{value}</strong><p class="num">{note}</p></a> }.into_any()
 }

@@ -22,6 +22,7 @@ pub(super) fn control(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
     let inside = match how {
         How::Days => ticks(sheet, &at, &value, words::days()),
         How::Of(collection) => reference(sheet, &at, collection, required),
+        How::Audio => super::audio::picker(sheet, &at, required),
         How::Steps => {
             let steps = sheet.read("/steps").unwrap_or_default();
             let steps = steps.as_object().into_iter().flat_map(|steps| steps.keys());
@@ -74,7 +75,7 @@ pub(super) fn framed(
         .into_any()
 }
 
-fn line(
+pub(super) fn line(
     sheet: Sheet,
     schema: &Value,
     at: &str,
@@ -153,7 +154,7 @@ fn choice(
     select(pure::field_at(at), value, options, required, choose)
 }
 
-fn select(
+pub(super) fn select(
     name: String,
     value: &Value,
     mut options: Vec<(String, String)>,

@@ -2,6 +2,7 @@
 //! parts. The words for them stand in words/; what those do not know yet is shown as the API names it,
 //! so that nothing is missing when a document grows.
 
+mod audio;
 mod control;
 mod group;
 mod words;
@@ -16,7 +17,7 @@ use yunling_console_pure as pure;
 use crate::api::Request;
 use crate::part::{Load, Work, load};
 
-pub use words::{content as content_word, value as value_word};
+pub use words::{content as content_word, labels, value as value_word};
 
 /// What the API's description says of documents.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
@@ -74,6 +75,8 @@ pub struct Sheet {
     others: StoredValue<Vec<(&'static str, Load<Others>)>>,
     owner: StoredValue<Owner>,
     work: Work,
+    /// Results of live validation: field and message.
+    problems: RwSignal<Vec<(String, String)>>,
     /// Fields of the document that nobody fills in, such as its name, with blanks between them.
     hidden: &'static str,
     /// Whether there is no such document yet: some fields count only then.
@@ -97,6 +100,7 @@ impl Sheet {
             others: StoredValue::new(Vec::new()),
             owner: StoredValue::new(Owner::current().unwrap_or_default()),
             work,
+            problems: RwSignal::default(),
             hidden,
             is_new,
         }
@@ -104,12 +108,22 @@ impl Sheet {
 
     /// The fields of a schema.
     pub fn view(self, schema: &'static str) -> AnyView {
+        self.view_at(serde_json::json!({ "$ref": schema }), String::new())
+    }
+
+    /// The fields of one property of a schema, whose value is at `at` in the document.
+    pub fn view_property(self, schema: &str, property: &str, at: String) -> AnyView {
+        let description = self.description.get_value();
+        let schema = description.components.schemas.get(schema).unwrap_or(&Value::Null);
+        self.view_at(schema["properties"][property].clone(), at)
+    }
+
+    fn view_at(self, schema: Value, at: String) -> AnyView {
         let fields = move || {
             self.drawn.track();
             let description = self.description.get_value();
-            let schema = serde_json::json!({ "$ref": schema });
             let (name, found) = description.resolved(&schema);
-            group::fields(self, name, found, "")
+            group::fields(self, name, found, &at)
         };
         view! { <div class="sheet">{fields}</div> }.into_any()
     }
@@ -121,6 +135,25 @@ impl Sheet {
         document
     }
 
+    /// The document, tracked.
+    pub fn watch(self) -> Value {
+        self.document.track();
+        self.document()
+    }
+
+    /// The fields of maps that have duplicate names, tracked.
+    pub fn duplicates(self) -> Vec<String> {
+        pure::duplicate_rows(&self.document.read(), "")
+            .iter()
+            .map(|at| pure::field_at(at))
+            .collect()
+    }
+
+    /// Shows each message beside its field.
+    pub fn mark(self, problems: Vec<(String, String)>) {
+        self.problems.set(problems);
+    }
+
     fn read(self, at: &str) -> Option<Value> {
         self.document.with_untracked(|document| document.pointer(at).cloned())
     }
@@ -130,15 +163,19 @@ impl Sheet {
     }
 
     /// Changes what the form looks like.
-    fn reshape(self, change: impl FnOnce(&mut Value)) {
+    pub fn reshape(self, change: impl FnOnce(&mut Value)) {
         self.document.update(change);
         self.drawn.update(|times| *times += 1);
     }
 
     /// What the API says is wrong with a place, tracked.
     fn wrong_with(self, at: &str) -> Option<String> {
+        let field = pure::field_at(at);
+        if let Some((_, message)) = self.problems.read().iter().find(|(at, _)| *at == field) {
+            return Some(message.clone());
+        }
         let failure = self.work.failure()?;
-        (failure.problem.field.as_deref() == Some(&pure::field_at(at))).then(|| failure.text())
+        (failure.problem.field.as_deref() == Some(&field)).then(|| failure.text())
     }
 
     /// The resources of a collection, asked for once.

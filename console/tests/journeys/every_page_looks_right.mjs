@@ -21,7 +21,7 @@ export default async ({ account, application, api, owner, operator, open, signIn
   await until("the calls are over", async () => (await api("/api/v1/cdrs")).cdrs.length === 6);
 
   const story = `/conversations/${click.conversationSid}`;
-  const stories = [`/conversations/${requestid}`, story, `${story}?tab=sip`, `${story}?tab=callbacks`, "/me"];
+  const stories = [`/conversations/${requestid}`, story, `${story}?tab=sip`, `${story}?tab=callbacks`, "/me", "/flows/hotline"];
   const visits = VIEWS.flatMap((view) => [[view, owner, stories], [view, operator, []]]);
   for (const [view, who, others] of visits) {
     const page = await open(view);

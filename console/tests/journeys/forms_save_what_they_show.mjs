@@ -65,9 +65,8 @@ export default async ({ api, open, signIn, picture }) => {
   await submit();
   assert.deepEqual((await api("/api/v1/agents/2001")).document.skills, { billing: 7, sales: 3 });
 
-  await page.goto("/flows");
-  await page.getByRole("link", { name: "新建" }).first().click();
-  await field("name").fill("hotline");
+  await page.goto("/flows/~new?tab=form");
+  await field("name").fill("rows");
   const steps = group("步骤").locator("> ul > li > .bare input");
   for (const [n, [name, kind]] of [["menu", "menu"], ["bye", "hang_up"]].entries()) {
     await add(group("步骤"));
@@ -89,7 +88,7 @@ export default async ({ api, open, signIn, picture }) => {
   assert.deepEqual(await values(steps), ["q", "bye"]);
   await picture(page, "form-flow");
   await submit();
-  assert.deepEqual((await api("/api/v1/flows/hotline")).document.steps, {
+  assert.deepEqual((await api("/api/v1/flows/rows")).document.steps, {
     q: { menu: { say: [{ type: "digits", content: "1" }], keys: { 1: "bye" }, otherwise: "bye" } },
     bye: { hang_up: {} },
   });

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 export default async ({ open, signIn, picture }) => {
   const page = await open();
   await signIn(page);
-  await page.getByRole("link", { name: "坐席" }).click();
+  await page.getByRole("link", { name: "坐席", exact: true }).click();
   await page.getByRole("link", { name: "新建" }).first().click();
-  await page.getByLabel("工号").fill("1001");
+  await page.getByLabel("工号").fill("2001");
   await page.getByLabel("姓名").fill("李雷");
   await page.getByRole("button", { name: "新建" }).click();
 
@@ -36,14 +36,15 @@ export default async ({ open, signIn, picture }) => {
 
   await page.getByRole("button", { name: "删除" }).click();
   await page.getByRole("dialog", { name: "删除" }).getByRole("button", { name: "删除" }).click();
-  await page.getByText("这里还是空的").waitFor();
+  await page.locator("a.row").first().waitFor();
+  assert.deepEqual(await page.locator("a.row").allInnerTexts(), ["1001", "1002", "1003"]);
 
   // A file makes one too: that of the first, under another number.
   await page.getByRole("link", { name: "新建" }).first().click();
   await page.getByRole("tab", { name: "YAML" }).click();
   await picture(page, "settings-new-file");
-  await file.fill(text.replace("1001", "1002"));
+  await file.fill(text.replace("2001", "2002"));
   await page.getByRole("button", { name: "新建" }).click();
   await page.getByRole("heading", { name: "李蕾" }).waitFor();
-  assert.match(page.url(), /\/agents\/1002$/);
+  assert.match(page.url(), /\/agents\/2002$/);
 };

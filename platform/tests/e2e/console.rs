@@ -30,6 +30,9 @@ journeys! {
     settings_are_changed_after_a_look_at_the_changes
     forms_save_what_they_show
     callbacks_are_recovered_from_the_overview
+    a_flow_is_edited_simulated_and_rolled_back
+    a_voicemail_reaches_the_inbox
+    an_agent_takes_a_call_and_supervises_another
     the_keyboard_is_enough
     every_page_looks_right
 }

@@ -10,7 +10,7 @@ use crate::{time, words};
 
 const KEPT_AS: &str = "yunling.calls.hidden";
 /// What is not shown unless it is chosen.
-const AT_FIRST: &str = "request application user_data cause agent";
+const AT_FIRST: &str = "request application user_data cause";
 
 /// A column with the name under which it is remembered.
 type Named = (&'static str, Column<CallDetailRecord>);
@@ -27,11 +27,12 @@ fn all() -> Vec<Named> {
         ("to", column(t("被叫", "Called"), "num", |cdr| of_leg(cdr, |leg| leg.to.clone()))),
         (
             "from",
-            column(t("显示号码", "Number shown"), "num", |cdr| {
+            column(t("主叫号码", "Caller ID"), "num", |cdr| {
                 of_leg(cdr, |leg| leg.from.clone())
             }),
         ),
         ("agent", column(t("坐席", "Agent"), "num", |cdr| agents(cdr))),
+        ("queue", column(t("队列", "Queue"), "", |cdr| of_leg(cdr, |leg| leg.queue.clone()))),
         ("result", column(t("结果", "Result"), "", |cdr| result(cdr))),
         (
             "length",
@@ -68,6 +69,9 @@ fn agents(cdr: &CallDetailRecord) -> AnyView {
 fn result(cdr: &CallDetailRecord) -> AnyView {
     if cdr.result == "0" {
         return badge(Tone::Good, t("已接听", "Answered"));
+    }
+    if cdr.call_type == "inbound" {
+        return badge(Tone::Plain, t("未接通人工", "Not connected"));
     }
     let why = match cdr.cdrs.first().map(|leg| leg.sip_code.as_str()) {
         Some("486" | "600") => t("占线", "Busy"),

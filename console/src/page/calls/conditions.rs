@@ -82,7 +82,9 @@ pub fn fields(applications: &[(String, String)]) -> Vec<Field> {
 fn few(name: &'static str) -> Field {
     let values: &[&str] = match name {
         "result" => &["0", "1"],
-        "callType" => &["notice", "captcha", "batch", "click", "campaign"],
+        "callType" => {
+            &["notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue"]
+        }
         "cause" => &["completed", "no-answer", "time-out", "failed"],
         _ => &["0", "1", "2", "3", "4", "5"],
     };
@@ -97,7 +99,7 @@ fn among<'a>(name: &'static str, options: impl Iterator<Item = (&'a str, &'a str
 fn label(name: &str) -> &'static str {
     match name {
         "to" => t("被叫", "Called"),
-        "from" => t("显示号码", "Number shown"),
+        "from" => t("主叫号码", "Caller ID"),
         "result" => t("结果", "Result"),
         "callType" => t("类型", "Kind"),
         "cause" => t("原因", "Cause"),

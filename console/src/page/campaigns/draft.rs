@@ -41,7 +41,13 @@ pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
 
 /// What callees will hear, and whatever else it was made with on demand.
 fn contents(campaign: Load<Campaign>) -> AnyView {
-    let said = Memo::new(move |_| campaign.get().map(|one| one.definition.contents));
+    let said = Memo::new(move |_| campaign.get().and_then(|one| one.definition.contents));
+    let queue = move || {
+        let queue = campaign.get()?.definition.queue?;
+        Some(
+            view! { <p>{t("客户接听后转入队列 ", "Answered calls go to the queue ")}<code>{queue}</code></p> },
+        )
+    };
     let lines = move || {
         let columns = vec![
             column(t("类型", "Kind"), "", |one: &CampaignContent| {
@@ -49,10 +55,10 @@ fn contents(campaign: Load<Campaign>) -> AnyView {
             }),
             column(t("内容", "Content"), "wide", |one| one.content.clone().into_any()),
         ];
-        said.get().map(|said| table(&said, &columns, None))
+        said.get().filter(|said| !said.is_empty()).map(|said| table(&said, &columns, None))
     };
     view! {
-        {lines}
+        {queue}{lines}
         <details class="more"><summary>{t("全部设置", "All settings")}</summary>{settings(campaign)}</details>
     }
     .into_any()

@@ -30,7 +30,7 @@ pub fn view(id: String, campaign: Load<Campaign>, listed: RwSignal<u32>) -> AnyV
         })
     };
     let columns = move || {
-        let contents = campaign.get().map(|one| one.definition.contents).unwrap_or_default();
+        let contents = campaign.get().and_then(|one| one.definition.contents).unwrap_or_default();
         let named = contents.iter().filter_map(|content| {
             let (_, rest) = content.content.split_once('{')?;
             Some(rest.split_once('}')?.0.to_owned())

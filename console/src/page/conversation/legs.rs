@@ -10,13 +10,27 @@ use crate::{time, words};
 
 /// The parties' names by the numbers of their legs.
 pub fn names(legs: &[TimelineLeg]) -> Vec<&'static str> {
-    legs.iter().map(|leg| words::party(&leg.party)).collect()
+    legs.iter().map(name).collect()
+}
+
+fn name(leg: &TimelineLeg) -> &'static str {
+    words::party(match leg.role.as_deref() {
+        Some(role @ ("customer" | "supervisor")) => role,
+        _ if leg.agent_no.is_some() => "agent",
+        _ => &leg.party,
+    })
 }
 
 pub fn view(legs: &[TimelineLeg]) -> AnyView {
     let columns = vec![
-        column(t("一方", "Party"), "", |leg: &TimelineLeg| words::party(&leg.party).into_any()),
-        column(t("号码", "Number"), "num", |leg| leg.number.clone().into_any()),
+        column(t("一方", "Party"), "", |leg: &TimelineLeg| {
+            (name(leg), leg.agent_no.as_ref().map(|agent| format!(" {agent}"))).into_any()
+        }),
+        column(t("号码", "Number"), "num", |leg| {
+            // An inbound caller's `number` is the one they dialled.
+            let is_inbound = leg.party == "caller" && leg.role.as_deref() == Some("customer");
+            if is_inbound { leg.line.clone().into_any() } else { leg.number.clone().into_any() }
+        }),
         column(t("线路", "Trunk"), "", |leg| {
             leg.trunk.clone().unwrap_or_else(|| "—".to_owned()).into_any()
         }),

@@ -134,7 +134,7 @@ fn draw(whole: ConversationTimeline, told: RwSignal<Vec<ConversationTimelineEven
             if failed { t("回调 ⚠", "Callbacks ⚠") } else { t("回调", "Callbacks") },
         ));
     }
-    if session::may("audit:read") {
+    if session::may("audit:read") && conversation.kind != "inbound" {
         views.push(("request", t("接口请求", "API request")));
     }
     let show = move |view: &str| match view {
@@ -160,7 +160,11 @@ fn summary(about: TimelineHead) -> AnyView {
         (t("类型", "Kind"), words::kind(&about.kind).into_any()),
         (t("被叫", "Called"), view! { <span class="num">{about.to}</span> }.into_any()),
         (
-            t("显示号码", "Shown number"),
+            if about.kind == "inbound" {
+                t("主叫", "Caller")
+            } else {
+                t("显示号码", "Shown number")
+            },
             view! { <span class="num">{about.from.unwrap_or_else(|| "—".to_owned())}</span> }
                 .into_any(),
         ),

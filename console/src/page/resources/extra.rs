@@ -20,6 +20,7 @@ pub fn actions(path: &str, one: &Resource) -> AnyView {
         "applications" => {
             link(&format!("/media?application={key}"), "media", t("语音文件", "Media library"))
         }
+        "flows" => crate::page::try_it::inbound_link(),
         "trunk-documents" => {
             link(&format!("/trunks/{key}"), "live", t("实时状态", "How it is now"))
         }

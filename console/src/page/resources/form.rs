@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::kinds::Kind;
 use super::plan::{self, told};
-use super::{Resource, Written, extra, yaml};
+use super::{Resource, Written, extra, flow, yaml};
 use crate::address::{self, part};
 use crate::lang::t;
 use crate::part::{Load, Work, form, head, nothing, tabs};
@@ -59,14 +59,7 @@ pub fn new(kind: Kind) -> AnyView {
         let sheet = Sheet::new(work, description, typed.get_value(), hidden, true);
         on_cleanup(move || typed.set_value(sheet.document()));
         form(work, sheet.view(kind.schema), t("新建", "Create"), move |_| {
-            let document = sheet.document();
-            let name = document.get(kind.named_by).and_then(Value::as_str).unwrap_or_default();
-            let request = if kind.mints {
-                kind.all::<Written>("POST")
-            } else {
-                kind.at::<Written>("PUT", name, "").header("If-None-Match", "*")
-            };
-            work.run(request.json(&document).send(), done);
+            work.run(kind.create(&sheet.document()).send(), done);
         })
     };
     // What the platform names has no name that a file could say.
@@ -74,7 +67,8 @@ pub fn new(kind: Kind) -> AnyView {
         if kind.mints {
             return sheet::described(fill);
         }
-        tabs(vec![("form", t("表单", "Form")), ("yaml", "YAML")], move |tab| match tab {
+        tabs(kind.editors(), move |tab| match tab {
+            "diagram" if kind.is_flow() => flow::new(kind, done),
             "yaml" => yaml::new(kind, done),
             _ => sheet::described(fill),
         })

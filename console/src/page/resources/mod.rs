@@ -2,6 +2,7 @@
 //! in kinds.rs, and in the API's description.
 
 mod extra;
+mod flow;
 mod form;
 mod kinds;
 mod plan;
@@ -76,6 +77,27 @@ impl Kind {
             Some(home) => request.in_account(&home),
             None => request,
         }
+    }
+
+    fn is_flow(self) -> bool {
+        self.path == "flows"
+    }
+
+    /// The tabs in which a document can be edited.
+    fn editors(self) -> Vec<(&'static str, &'static str)> {
+        let diagram = self.is_flow().then(|| ("diagram", t("流程图", "Diagram")));
+        diagram.into_iter().chain([("form", t("表单", "Form")), ("yaml", "YAML")]).collect()
+    }
+
+    /// Creates a resource, unless its name is taken.
+    fn create(self, document: &Value) -> Request<Written> {
+        let name = document[self.named_by].as_str().unwrap_or_default();
+        let request = if self.mints {
+            self.all("POST")
+        } else {
+            self.at("PUT", name, "").header("If-None-Match", "*")
+        };
+        request.json(document)
     }
 
     fn may_change(self) -> bool {
@@ -215,7 +237,11 @@ pub fn one(path: &str, key: &str) -> Option<AnyView> {
         }
         .into_any()
     };
-    let below = tabs(vec![("form", t("表单", "Form")), ("yaml", "YAML")], move |tab| match tab {
+    let mut views = kind.editors();
+    views.extend(kind.is_flow().then(|| ("versions", t("版本", "Versions"))));
+    let below = tabs(views, move |tab| match tab {
+        "diagram" if kind.is_flow() => flow::view(kind, resource),
+        "versions" if kind.is_flow() => flow::versions(kind, resource),
         "yaml" => yaml::view(kind, key.clone(), resource),
         _ => form::view(kind, resource),
     });

@@ -107,7 +107,7 @@ pub fn dialog(planned: Plan, resource: Load<Resource>) -> AnyView {
 }
 
 /// What differs in the file, as tools for versions show it.
-fn lines(old: &str, new: &str) -> AnyView {
+pub fn lines(old: &str, new: &str) -> AnyView {
     let lines = difference(old, new).into_iter().map(|(line, text)| {
         let text = text.to_owned();
         match line {

@@ -1,5 +1,6 @@
 //! "Try it": makes a real call and shows what happens to it, while it happens.
 
+mod inbound;
 mod outcome;
 mod wish;
 
@@ -12,6 +13,7 @@ use crate::lang::t;
 use crate::part::{Load, empty, head, icon, link, load, nothing, waiting};
 use crate::session;
 
+pub use inbound::link as inbound_link;
 use outcome::Made;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -89,9 +91,17 @@ pub fn way(text: &'static str) -> AnyView {
 
 /// What is asked for at the left, what comes of it at the right.
 fn desk(what: Memo<What>, known: Known, made: Made) -> AnyView {
+    let demo = inbound::demo();
+    let asks_inbound = Memo::new(|_| address::asked("call") == inbound::TAB);
+    let hotline = Memo::new(move |_| demo.get().filter(|_| asks_inbound.get()));
+    let form = move || match hotline.get() {
+        Some(demo) => inbound::view(&demo, made),
+        None => wish::view(what.get(), &known, made),
+    };
+    let chosen = Signal::derive(move || hotline.read().is_none().then(|| what.get()));
     view! {
         <div class="try">
-            <div>{chooser(what)}{move || wish::view(what.get(), &known, made)}</div>
+            <div>{move || chooser(chosen, demo.read().is_some())}{form}</div>
             <div class="shown" aria-live="polite">{move || outcome::view(made)}</div>
         </div>
     }
@@ -133,8 +143,11 @@ fn known(applications: ApplicationResources, numbers: Option<CallerIdResources>)
     }
 }
 
-fn chooser(what: Memo<What>) -> AnyView {
-    let buttons = What::all().into_iter().map(|(kind, word, name)| {
+/// `what` is `None` for the simulated inbound call.
+fn chooser(what: Signal<Option<What>>, has_inbound: bool) -> AnyView {
+    let outbound = What::all().into_iter().map(|(kind, word, name)| (Some(kind), word, name));
+    let inbound = has_inbound.then(|| (None, inbound::TAB, t("呼入", "Inbound")));
+    let buttons = outbound.chain(inbound).map(|(kind, word, name)| {
         let is_it = move || (what.get() == kind).to_string();
         view! { <button type="button" role="tab" aria-selected=is_it on:click=move |_| address::ask(&[("call", word)])>{name}</button> }.into_any()
     });

@@ -22,6 +22,9 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 w("cdr_url", "点击呼叫话单回调", "Call records of clicks").how(URL),
                 w("status_url", "点击呼叫状态回调", "States of clicks").how(URL),
                 w("recording_url", "录音就绪回调", "Recordings").how(URL),
+                w("inbound_url", "呼入路由地址", "Inbound routing URL").hint("呼入号码未设置去向时，由该地址决定。", "Routes calls to inbound numbers that have no destination.").how(URL),
+                w("agent_url", "坐席事件回调", "Agent events URL").hint("接收坐席的状态和通话事件。", "Receives agents' status and call events.").how(URL),
+                w("record_agent_calls", "坐席通话录音", "Record agent calls").hint("适用于呼叫转移和不经队列的坐席通话，默认录音。", "For forwarded calls and agent calls outside queues. Default: yes."),
                 w("origins", "可以拨号的网页来源", "Web pages that may dial")
                     .hint("带着浏览器令牌拨号的页面，例如 https://crm.example.com。", "Origins of pages that dial with browser tokens, such as https://crm.example.com.")
                     .how(URL),
@@ -84,6 +87,16 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     w("to", "来电转到", "Calls go to").hint(
                         "不设置则由应用的后台控制。",
                         "Not set: the application's own program steers them.",
+                    ),
+                    w("caller_id_pool", "外呼号码池", "Caller ID pool")
+                        .hint(
+                            "转接外线时使用，默认显示本号码。",
+                            "For outgoing legs. Default: this number.",
+                        )
+                        .how(How::Of("caller-id-pools")),
+                    w("mask_numbers", "主叫号码脱敏", "Mask caller numbers").hint(
+                        "用于回调、事件和话单，默认不脱敏。",
+                        "In callbacks, events and records. Default: no.",
                     ),
                     w("trunks", "线路", "Trunks").how(How::Of("trunk-documents")),
                 ]

@@ -9,6 +9,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 &[
                 w("name", "名称", "Name"),
                 w("appid", "应用", "Application").how(How::Of("applications")),
+                w("queue", "转人工队列", "Queue").hint("客户接听后转入该队列，按空闲坐席数控制外呼速度。此时提示音可省略。", "Connects answered calls to this queue, paced by its free agents. The prompt is then optional.").how(How::Of("queues")),
                 w("contents", "播放内容", "What is said")
                     .hint("按顺序播放。内容里可以用 {列名} 引用号码表里的列。", "In this order. {column} stands for that column of the list of numbers."),
                 w("times", "播放遍数", "Said how often").hint("1 到 3 遍，默认 2 遍。", "1 to 3 times; usually 2."),
@@ -66,6 +67,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                     w("numbers", "号码", "Numbers").how(How::Of("caller-ids")),
+                    w("pool", "号码池", "Pool").how(How::Of("caller-id-pools")),
                     w("rotate", "轮换使用", "In turns"),
                     w("sticky", "同一被叫固定显示", "Always the same for a callee"),
                     w("localPresence", "优先用被叫本地的号码", "One of the callee's area"),

@@ -16,6 +16,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 w("reached_off_duty", "下班后也转到普通电话", "Also when signed off"),
                 w("auto_answer", "自动接听", "Answers by itself").rare(),
                 w("caller_id", "外呼显示号码", "Shows when calling").how(How::Of("caller-ids")).rare(),
+                w("caller_id_pool", "外呼号码池", "Caller ID pool").hint("优先于外呼显示号码。", "Takes precedence over the caller ID.").how(How::Of("caller-id-pools")).rare(),
                 w("applications", "应用", "Applications").how(How::Of("applications")).rare(),
                 w("user", "控制台用户", "Console user").how(How::Like("name@example.com")).rare(),
                 w("password", "电话条密码", "Telephone bar's password").rare(),
@@ -41,7 +42,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     w("any_skill_after_s", "不限技能（秒后）", "Any skill after, seconds").rare(),
                     w("application", "语音文件属于", "Voice files of").how(How::Of("applications")),
                     w("welcome", "欢迎语", "Welcome"),
-                    w("music", "等待音乐", "Music").how(How::Like("music.mp3")),
+                    w("music", "等待音乐", "Music").how(How::Audio),
                     w("announcements", "等待中的播报", "Said while waiting"),
                     w("agent_hears", "接通前播给坐席", "The agent hears first").rare(),
                     w("max_waiting", "最多等待人数", "Most waiting"),
@@ -87,7 +88,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                     w("type", "类型", "Kind").how(CONTENTS),
-                    w("content", "内容", "Content").how(How::Like("prompt1.wav")),
+                    w("content", "内容", "Content").how(How::Audio),
                     w("lang", "语言", "Language").how(LANGUAGES),
                 ]
             }

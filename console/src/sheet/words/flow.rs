@@ -4,7 +4,7 @@ use super::{How, Word, w};
 
 const NEXT: Word = w("next", "下一步", "Next step").how(How::Steps);
 const OTHERWISE: Word = w("otherwise", "否则", "Otherwise").how(How::Steps);
-const SAY: Word = w("say", "播放", "Said");
+const SAY: Word = w("say", "播放", "Prompt");
 
 pub(super) fn words(schema: &str) -> &'static [Word] {
     match schema {
@@ -13,7 +13,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 &[
                     w("name", "标识", "Name"),
                     w("title", "名称", "Title"),
-                    w("application", "语音文件属于", "Voice files of").how(How::Of("applications")),
+                    w("application", "语音文件属于", "Media library").how(How::Of("applications")),
                     w("start", "第一步", "First step").how(How::Steps),
                     w("steps", "步骤", "Steps"),
                 ]
@@ -22,14 +22,14 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
         "StepDocument" => {
             const {
                 &[
-                    w("play", "播放", "Say something"),
+                    w("play", "播放", "Play"),
                     w("menu", "按键菜单", "Menu"),
-                    w("collect", "收取数字", "Take digits"),
+                    w("collect", "收取数字", "Collect digits"),
                     w("hours", "按工作时间分流", "Business hours"),
-                    w("choose", "按条件分流", "Choose by what is known"),
-                    w("ask", "询问您的程序", "Ask your program"),
+                    w("choose", "按条件分流", "Condition"),
+                    w("ask", "HTTP 请求", "HTTP request"),
                     w("queue", "排队等坐席", "Queue"),
-                    w("transfer", "转接", "Pass on"),
+                    w("transfer", "转接", "Transfer"),
                     w("voicemail", "留言", "Voicemail"),
                     w("hang_up", "挂断", "Hang up"),
                 ]
@@ -45,8 +45,8 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                         "0 to 9, * or #, each with its step.",
                     ),
                     w("wait_s", "等待按键秒数", "Wait for a key, seconds"),
-                    w("times", "播放遍数", "Said how often"),
-                    w("wrong_key", "按错时播放", "Said after a wrong key"),
+                    w("times", "播放遍数", "Attempts"),
+                    w("wrong_key", "按错时播放", "Invalid-key prompt"),
                     OTHERWISE,
                 ]
             }
@@ -55,12 +55,12 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                     SAY,
-                    w("keep_as", "保存为", "Kept as").how(How::Like("customer")),
+                    w("keep_as", "保存为", "Variable").how(How::Like("customer")),
                     w("min_digits", "最少位数", "Fewest digits"),
                     w("max_digits", "最多位数", "Most digits"),
-                    w("end_key", "结束键", "Key that ends them").how(How::Like("#")),
+                    w("end_key", "结束键", "Finish key").how(How::Like("#")),
                     w("wait_s", "每位等待秒数", "Wait for a digit, seconds"),
-                    w("times", "询问遍数", "Asked how often"),
+                    w("times", "询问遍数", "Attempts"),
                     NEXT,
                     OTHERWISE,
                 ]
@@ -97,8 +97,8 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                     w("url", "地址", "Address").how(How::Like("https://")),
-                    w("wait_s", "等待回答秒数", "Waited for, seconds"),
-                    w("next", "它可以选的步骤", "Steps that it may name").how(How::Steps),
+                    w("wait_s", "等待回答秒数", "Timeout, seconds"),
+                    w("next", "它可以选的步骤", "Allowed next steps").how(How::Steps),
                     OTHERWISE,
                 ]
             }
@@ -114,7 +114,13 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             }
         }
         "TransferStepDocument" => {
-            const { &[w("to", "转到", "To"), w("ring_s", "振铃秒数", "Rings, seconds"), OTHERWISE] }
+            const {
+                &[
+                    w("to", "转到", "To"),
+                    w("ring_s", "振铃秒数", "Ring timeout, seconds"),
+                    OTHERWISE,
+                ]
+            }
         }
         "VoicemailStepDocument" => {
             const { &[SAY, w("max_s", "最长秒数", "Longest, seconds"), NEXT] }

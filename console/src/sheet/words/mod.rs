@@ -41,6 +41,8 @@ pub enum How {
     Of(&'static str),
     /// The name of a step of the same document.
     Steps,
+    /// A file in the media library of the document's application.
+    Audio,
     /// One of these, each with its words.
     Among(&'static [(&'static str, &'static str, &'static str)]),
 }
@@ -71,6 +73,11 @@ impl Word {
 pub fn of(schema: &str) -> &'static [Word] {
     let tables = [campaign::words, account::words, centre::words, flow::words, platform::words];
     tables.iter().map(|words| words(schema)).find(|words| !words.is_empty()).unwrap_or_default()
+}
+
+/// A schema's fields with their labels.
+pub fn labels(schema: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
+    of(schema).iter().map(|word| (word.field, t(word.zh, word.en)))
 }
 
 /// Whether a document holds exactly one of a schema's fields.

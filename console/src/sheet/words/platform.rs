@@ -29,6 +29,13 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     w("register_user", "注册的用户", "Registered user").rare(),
                     w("register_expires_s", "注册有效秒数", "A registration holds, seconds").rare(),
                     w("probe_s", "探活间隔秒数", "Asked for life every, seconds").rare(),
+                    w("accept_from", "呼入来源白名单", "Accept inbound calls from")
+                        .hint(
+                            "线路地址以外的 IP 或 CIDR 网段。",
+                            "IP addresses or CIDR ranges besides the trunk's address.",
+                        )
+                        .how(How::Like("198.51.100.0/24"))
+                        .rare(),
                     w("codecs", "编码", "Codecs").rare(),
                     w("identity", "主叫号码头域", "Header with the caller's number").rare(),
                     w("from_domain", "From 域名", "Domain of From").rare(),

@@ -1,0 +1,187 @@
+//! Live queues and agents, with a supervisor's actions.
+
+use leptos::prelude::*;
+
+use super::reports::percent;
+use crate::api::operations::{get_queue_report, get_wallboard, perform_agent_action};
+use crate::api::types::{AgentAction, AgentState, QueueMetrics, QueueState, Role, Wallboard};
+use crate::lang::t;
+use crate::part::{
+    Column, Load, Tone, Work, badge, choice, column, column_with, dialog, empty, figure, filters,
+    form, head, link, load, nothing, section, table, toast,
+};
+use crate::phone::phone;
+use crate::{address, session, time, words};
+
+/// State that outlives the rows, which are redrawn on every change.
+#[derive(Clone, Copy)]
+struct Actions {
+    supervising: Work,
+    is_confirming: RwSignal<bool>,
+    signing_out: RwSignal<String>,
+}
+
+pub fn page() -> AnyView {
+    let board = load(get_wallboard).every(2);
+    let report =
+        load(|| get_queue_report().with("interval", "day").with_asked(&["queue"])).every(15);
+    let actions = Actions {
+        supervising: Work::new(),
+        is_confirming: RwSignal::new(false),
+        signing_out: RwSignal::default(),
+    };
+    let names = Memo::new(move |_| {
+        let queues = board.get().unwrap_or_default().queues;
+        queues.iter().map(|one| (one.name.clone(), title(one))).collect::<Vec<_>>()
+    });
+    let filter = move || {
+        let names = names.get();
+        let mut options = vec![("", t("全部", "All"))];
+        options.extend(names.iter().map(|(name, title)| (name.as_str(), title.as_str())));
+        filters(vec![choice("queue", t("队列", "Queue"), &options)])
+    };
+    let draw = move |mut board: Wallboard| {
+        if board.queues.is_empty() && board.agents.is_empty() {
+            let next = t(
+                "创建队列和坐席后，这里会显示它们的实时状态。",
+                "Create queues and agents to see their live state.",
+            );
+            return empty(
+                t("还没有队列和坐席", "No queues or agents yet"),
+                next,
+                link("/queues", "queue", t("管理队列", "Manage queues")),
+            );
+        }
+        let queue = address::asked("queue");
+        if !queue.is_empty() {
+            board.queues.retain(|one| one.name == queue);
+            board.agents.retain(|one| one.queues.contains(&queue));
+        }
+        view! {
+            {figures(&board, &report.get().unwrap_or_default().total)}
+            {section(t("队列", "Queues"), table(&board.queues, &queue_columns(), None))}
+            {section(t("坐席", "Agents"), (actions.supervising.trouble(), table(&board.agents, &agent_columns(actions), None)).into_any())}
+        }
+        .into_any()
+    };
+    view! {
+        {head(t("实时监控", "Wallboard"), t("队列和坐席的实时状态，每 2 秒刷新。", "Live queues and agents, updated every 2 seconds."), nothing())}
+        {filter}{board.show(draw)}
+        {dialog(actions.is_confirming, t("强制签出", "Force sign-out"), move || sign_out(actions, board))}
+    }
+    .into_any()
+}
+
+fn title(queue: &QueueState) -> String {
+    queue.title.clone().unwrap_or_else(|| queue.name.clone())
+}
+
+fn figures(board: &Wallboard, today: &QueueMetrics) -> AnyView {
+    let waiting: u64 = board.queues.iter().map(|one| one.waiting).sum();
+    let longest = board.queues.iter().map(|one| one.longest_wait_s).max().unwrap_or(0);
+    let count = |activity: &str| {
+        board.agents.iter().filter(|one| one.activity == activity).count().to_string()
+    };
+    view! {
+        <div class="figures">
+            {figure(None, t("排队人数", "Callers waiting"), waiting.to_string(), (t("最长等待 ", "longest wait "), time::length(longest as f64)).into_any())}
+            {figure(None, t("就绪坐席", "Agents ready"), count("ready"), (count("paused"), t(" 人暂停", " paused")).into_any())}
+            {figure(Some("/live"), t("通话坐席", "Agents talking"), count("talking"), (count("wrap_up"), t(" 人话后整理", " in wrap-up")).into_any())}
+            {figure(Some("/reports"), t("今日服务水平", "Service level today"), percent(today.service_level), (today.answered, " / ", today.offered, t(" 已接听", " answered")).into_any())}
+        </div>
+    }
+    .into_any()
+}
+
+fn queue_columns() -> Vec<Column<QueueState>> {
+    vec![
+        column(t("队列", "Queue"), "", |one| title(one).into_any()),
+        column(t("状态", "State"), "", |one| match one {
+            QueueState { is_open: false, .. } => badge(Tone::Plain, t("非工作时间", "Closed")),
+            QueueState { on_duty: 0, .. } => badge(Tone::Bad, t("无人值班", "No agents")),
+            QueueState { free: 0, .. } => badge(Tone::Warn, t("坐席全忙", "All busy")),
+            _ => badge(Tone::Good, t("正常", "Open")),
+        }),
+        column(t("排队", "Waiting"), "num", |one| one.waiting.into_any()),
+        column(t("最长等待", "Longest wait"), "num", |one| {
+            time::length(one.longest_wait_s as f64).into_any()
+        }),
+        column(t("待外呼", "To dial"), "num", |one| one.to_dial.into_any()),
+        column(t("空闲坐席", "Free agents"), "num", |one| one.free.into_any()),
+        column(t("值班坐席", "On duty"), "num", |one| one.on_duty.into_any()),
+    ]
+}
+
+fn agent_columns(actions: Actions) -> Vec<Column<AgentState>> {
+    let mut columns = vec![
+        column(t("工号", "Agent"), "num", |one: &AgentState| one.agent_no.clone().into_any()),
+        column(t("姓名", "Name"), "", |one| one.name.clone().into_any()),
+        column(t("状态", "State"), "", |one| {
+            let call = one.conversation_id.as_ref().map(|id| format!("/conversations/{id}"));
+            view! { <a href=call>{words::activity(&one.activity, one.pause_cause.as_deref())}</a> }
+                .into_any()
+        }),
+        column(t("持续", "For"), "num", |one| {
+            if one.activity == "signed_off" { "—".into_any() } else { time::since(&one.since) }
+        }),
+        column(t("接听方式", "Phone"), "", |one| {
+            let phone = match one.phone_type.as_deref() {
+                None => "—",
+                Some(_) if !one.is_signed_in => t("离线值班", "PSTN, on duty"),
+                Some("1") => t("SIP 话机", "SIP phone"),
+                Some("2") => t("普通电话", "PSTN"),
+                Some(_) => t("浏览器", "Browser"),
+            };
+            phone.into_any()
+        }),
+        column(t("队列", "Queues"), "brief", |one| one.queues.join(", ").into_any()),
+        column(t("今日通话", "Calls today"), "num", |one| one.calls_today.into_any()),
+    ];
+    if session::me()
+        .is_some_and(|me| matches!(me.role, Role::Owner | Role::Admin | Role::Supervisor))
+    {
+        columns.push(column_with("", "", move |one| buttons(one, actions)));
+    }
+    columns
+}
+
+fn buttons(one: &AgentState, actions: Actions) -> AnyView {
+    let (agent, work) = (one.agent_no.clone(), actions.supervising);
+    if one.is_signed_in && one.conversation_id.is_none() {
+        let ask = move |_| {
+            actions.signing_out.set(agent.clone());
+            actions.is_confirming.set(true);
+        };
+        return view! { <button type="button" class="danger" on:click=ask>{t("强制签出", "Force sign-out")}</button> }.into_any();
+    }
+    // The user's agent is in their own account, where this number would name someone else.
+    if one.activity != "talking"
+        || session::account() != session::home()
+        || phone().agent().as_ref() == Some(&agent)
+    {
+        return nothing();
+    }
+    let modes = [
+        ("monitor", t("监听", "Monitor"), t("双方都听不到您", "Neither party hears you")),
+        ("whisper", t("耳语", "Whisper"), t("只有坐席能听到您", "Only the agent hears you")),
+        ("barge", t("强插", "Barge"), t("双方都能听到您", "Both parties hear you")),
+    ];
+    let buttons = modes.map(|(mode, label, hint)| {
+        let agent = agent.clone();
+        view! { <button type="button" title=hint disabled=move || work.is_busy() on:click=move |_| work.run(phone().supervise(mode, agent.clone()), drop)>{label}</button> }
+    });
+    view! { <span class="stack">{buttons}</span> }.into_any()
+}
+
+fn sign_out(actions: Actions, board: Load<Wallboard>) -> AnyView {
+    let (work, agent) = (Work::new(), actions.signing_out.get_untracked());
+    let what = view! { <p>{t("将签出坐席 ", "This signs out agent ")}{agent.clone()}{t("，并记入审计日志。", " and is recorded in the audit log.")}</p> };
+    form(work, what.into_any(), t("强制签出", "Force sign-out"), move |_| {
+        let action = AgentAction { action: "logout".to_owned(), ..AgentAction::default() };
+        work.run(perform_agent_action(&agent, &action).send(), move |_| {
+            actions.is_confirming.set(false);
+            toast(t("坐席已签出", "Agent signed out"));
+            board.again();
+        });
+    })
+}

@@ -1,0 +1,239 @@
+//! The user's agent phone. It belongs to the browser tab, not to a page, so a call survives
+//! navigation. The phone bar is only a view of it.
+
+mod kit;
+
+use std::sync::OnceLock;
+
+use leptos::prelude::*;
+use leptos::task::spawn_local;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::api::Failure;
+use crate::api::operations::mint_agent_token;
+use crate::lang::t;
+use crate::{address, session, time};
+
+pub use kit::invoke;
+
+/// Set while this tab uses the phone, so that a reload reconnects on any page.
+const IN_USE: &str = "yunling.phone";
+const RECENT_CALLS: usize = 20;
+
+static PHONE: OnceLock<Phone> = OnceLock::new();
+
+#[derive(Debug, Clone, Default, PartialEq)]
+pub enum Connection {
+    #[default]
+    Off,
+    Connecting,
+    /// With the agent's number.
+    Connected(String),
+    Failed(Box<Failure>),
+}
+
+/// The latest event of a call.
+#[derive(Debug, Clone, Default, PartialEq, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Call {
+    pub conversation_sid: String,
+    pub call_type: String,
+    pub call_state: String,
+    pub user_number: String,
+    pub user_number_shown: String,
+    pub user_area: String,
+    pub user_data: String,
+    pub queue: String,
+    /// JSON text.
+    pub variables: String,
+    #[serde(skip)]
+    pub started_at: String,
+    #[serde(skip)]
+    pub was_connected: bool,
+}
+
+#[derive(Clone, Copy, Default)]
+pub struct Phone {
+    pub connection: RwSignal<Connection>,
+    /// Calls since the page loaded, newest first.
+    pub calls: RwSignal<Vec<Call>>,
+    is_busy: RwSignal<bool>,
+    is_wrapping_up: RwSignal<bool>,
+    is_signed_in: StoredValue<bool>,
+    phone_type: StoredValue<Value>,
+    /// The language that PhoneKit was started in.
+    lang: StoredValue<&'static str>,
+}
+
+pub fn phone() -> Phone {
+    *PHONE.get_or_init(Phone::default)
+}
+
+/// Ties the phone to the console session. Called once, outside any page.
+pub fn begin() {
+    let phone = phone();
+    let is_signed_in = Memo::new(|_| session::me().is_some());
+    Effect::new(move |_| {
+        if !is_signed_in.get() {
+            phone.disconnect();
+        } else if session::tab().is_some_and(|tab| matches!(tab.get_item(IN_USE), Ok(Some(_)))) {
+            phone.connect();
+        }
+    });
+}
+
+impl Phone {
+    /// Connects as the user's agent. An idle phone reconnects if the language has changed.
+    pub fn connect(self) {
+        spawn_local(self.open());
+    }
+
+    async fn open(self) {
+        let lang = t("zh", "en");
+        match self.connection.get_untracked() {
+            Connection::Connecting => return,
+            Connection::Connected(_)
+                if self.lang.get_value() == lang || self.is_busy.get_untracked() =>
+            {
+                return;
+            }
+            _ => self.connection.set(Connection::Connecting),
+        }
+        self.lang.set_value(lang);
+        let result = start(lang).await;
+        remember(result.is_ok());
+        self.connection.set(
+            result.map_or_else(|failure| Connection::Failed(failure.into()), Connection::Connected),
+        );
+        if untrack(session::me).is_none() {
+            self.disconnect();
+        }
+    }
+
+    /// Monitors, whispers to or barges in on an agent's call. A supervisor who is signed out is
+    /// first signed in as paused, so that queues offer them nothing.
+    pub async fn supervise(self, mode: &str, agent: String) -> Result<Value, Failure> {
+        self.open().await;
+        if let Connection::Failed(failure) = self.connection.get_untracked() {
+            return Err(*failure);
+        }
+        if !self.is_signed_in.get_value() {
+            invoke("login", json!({ "phoneType": self.phone_type.get_value(), "workStatus": "2" }))
+                .await?;
+        }
+        invoke(mode, json!({ "agentNo": agent })).await
+    }
+
+    fn disconnect(self) {
+        if self.connection.get_untracked() == Connection::Off {
+            return;
+        }
+        remember(false);
+        self.connection.set(Connection::Off);
+        self.calls.set(Vec::new());
+        self.is_busy.set(false);
+        self.is_wrapping_up.set(false);
+        spawn_local(async { drop(invoke("destroy", json!({})).await) });
+    }
+
+    /// The user's agent number while connected, tracked.
+    pub fn agent(self) -> Option<String> {
+        match self.connection.get() {
+            Connection::Connected(agent) => Some(agent),
+            _ => None,
+        }
+    }
+
+    fn record(self, mut call: Call) {
+        let was_busy = self.is_busy.get_untracked();
+        self.is_busy.set(call.call_state != "idle");
+        call.was_connected = call.call_state == "connected";
+        call.started_at = time::instant(time::now());
+        self.calls.update(|calls| {
+            if was_busy
+                && calls.first().is_some_and(|last| last.conversation_sid == call.conversation_sid)
+            {
+                let earlier = calls.remove(0);
+                call.started_at = earlier.started_at;
+                call.was_connected |= earlier.was_connected;
+            }
+            calls.insert(0, call);
+            calls.truncate(RECENT_CALLS);
+        });
+    }
+}
+
+fn remember(is_in_use: bool) {
+    if let Some(tab) = session::tab() {
+        let _ = if is_in_use { tab.set_item(IN_USE, "yes") } else { tab.remove_item(IN_USE) };
+    }
+}
+
+/// Returns the agent's number.
+async fn start(lang: &str) -> Result<String, Failure> {
+    let mut request = mint_agent_token();
+    if let Some(home) = untrack(session::home) {
+        request = request.in_account(&home);
+    }
+    let mut params = json!(request.send().await.map_err(explain)?);
+    kit::load(receive).await.map_err(|_| Failure::unreachable())?;
+    let agent = params["agentNo"].as_str().unwrap_or_default().to_owned();
+    params["url"] = json!(window().location().origin().ok());
+    params["lang"] = json!(lang);
+    let state = invoke("init", params).await?;
+    phone().is_signed_in.set_value(state["workStatus"] != "0");
+    phone().phone_type.set_value(state["phoneType"].clone());
+    Ok(agent)
+}
+
+fn explain(mut failure: Failure) -> Failure {
+    if failure.problem.status == 404 {
+        let (title, next) = not_linked();
+        (failure.problem.title, failure.problem.detail) = (title.to_owned(), Some(next.to_owned()));
+    }
+    failure
+}
+
+/// What to tell a user who has no agent: the cause and the remedy.
+pub fn not_linked() -> (&'static str, &'static str) {
+    (
+        t("您还没有关联坐席", "You are not linked to an agent"),
+        t(
+            "请管理员在坐席的“控制台用户”中填写您的邮箱。",
+            "Ask an admin to enter your email address as an agent's console user.",
+        ),
+    )
+}
+
+fn receive(name: &str, event: Value) {
+    let phone = phone();
+    match name {
+        "call" => phone.record(serde_json::from_value(event).unwrap_or_default()),
+        "status" => {
+            phone.is_wrapping_up.set(event["pauseCause"] == "wrapup");
+            phone.is_signed_in.set_value(event["workStatus"] != "");
+        }
+        "supervise" => phone.is_busy.set(event["state"] != "ended"),
+        // A call that is still in progress is reported again.
+        "warning" if event["name"] == "eventsLost" => {
+            phone.is_busy.set(false);
+            phone.calls.update(|calls| calls.retain(|call| call.call_state == "idle"));
+        }
+        _ => {}
+    }
+}
+
+/// PhoneKit's toolbar.
+pub fn bar() -> AnyView {
+    view! { <iframe class="phone-bar" title=t("电话条", "Phone bar") src="/PhoneKit/template/template.html"></iframe> }.into_any()
+}
+
+/// The phone bar on other pages, during a call and its wrap-up.
+pub fn dock() -> AnyView {
+    let phone = phone();
+    let is_shown = Memo::new(move |_| {
+        (phone.is_busy.get() || phone.is_wrapping_up.get()) && address::path() != "/desk"
+    });
+    (move || is_shown.get().then(|| view! { <div class="phone-dock">{bar()}</div> })).into_any()
+}

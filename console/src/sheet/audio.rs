@@ -1,0 +1,58 @@
+//! Picks and plays a file from the media library of the document's application.
+
+use leptos::prelude::*;
+use serde_json::json;
+use yunling_console_pure as pure;
+
+use super::Sheet;
+use super::control::{line, select};
+use super::words::How;
+use crate::api::operations::{list_media, preview_media};
+use crate::lang::t;
+use crate::part::{listen, load};
+
+/// The option that switches to a text field, for names such as `{language}.wav`.
+const TYPE_A_NAME: &str = "{";
+
+/// In a prompt item whose `type` is not `voice`, this is a text field.
+pub(super) fn picker(sheet: Sheet, at: &str, required: bool) -> AnyView {
+    let text_at = move |at: String| {
+        Memo::new(move |_| Some(sheet.document.read().pointer(&at)?.as_str()?.to_owned()))
+    };
+    let application = text_at("/application".to_owned());
+    let kind = at.strip_suffix("/content").map(|item| text_at(format!("{item}/type")));
+    let name = text_at(at.to_owned());
+    let is_typed = RwSignal::new(name.get_untracked().is_some_and(|name| name.contains('{')));
+    let at = StoredValue::new(at.to_owned());
+    let value = move || json!(name.get_untracked());
+    let typed = move |example| {
+        let schema = json!({ "type": "string" });
+        line(sheet, &schema, &at.get_value(), &value(), How::Like(example), required)
+    };
+    let choose = move |chosen: String| match chosen.as_str() {
+        TYPE_A_NAME => is_typed.set(true),
+        _ => sheet.put(&at.get_value(), (!chosen.is_empty()).then(|| json!(chosen))),
+    };
+    (move || {
+        if kind.is_some_and(|kind| kind.read().as_deref() != Some("voice")) {
+            return typed("123");
+        }
+        let Some(application) = application.get().filter(|_| !is_typed.get()) else {
+            return typed("prompt1.wav");
+        };
+        let library = application.clone();
+        let files = load(move || list_media(&library).with("limit", "500"));
+        let list = move || {
+            let files = files.get().unwrap_or_default().media.into_iter();
+            let other = (TYPE_A_NAME.to_owned(), t("输入文件名…", "Type a name…").to_owned());
+            let options = files.map(|file| (file.name.clone(), file.name)).chain([other]);
+            select(pure::field_at(&at.get_value()), &value(), options.collect(), required, choose)
+        };
+        let player = move || {
+            let application = application.clone();
+            name.get().map(|name| listen(move || preview_media(&application, &name)))
+        };
+        view! { <div class="audio">{list}{player}</div> }.into_any()
+    })
+    .into_any()
+}
