@@ -85,7 +85,7 @@ async fn an_agent_holds_consults_confers_and_wraps_up() {
     connected((&caller, CALLER_HZ), (&colleague, B.hz)).await;
     b.act("hangup").await;
     b.expect("completed/4").await;
-    a.expect("mute=1 completed/5").await;
+    a.expect("cti.conference mute=1 completed/5").await;
 
     caller.hang_up().await;
     let wrap_up = json!({ "workStatus": "pause", "pauseCause": "wrapup", "wrapupTime": "1" });

@@ -18,7 +18,7 @@ pub(crate) trait Ear {
 
     /// The tones heard so far, in order, without immediate repeats.
     fn tones(&self) -> Vec<u16> {
-        let mut heard: Vec<_> = self.audio().frames().chunks_exact(RUN).map(tones).collect();
+        let mut heard: Vec<_> = self.audio().frames().windows(RUN).map(tones).collect();
         heard.retain(|tones| !tones.is_empty());
         heard.dedup();
         heard.concat()
