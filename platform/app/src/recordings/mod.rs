@@ -18,6 +18,7 @@ mod open;
 mod publish;
 pub(crate) mod range;
 mod settle;
+pub(crate) mod voicemail_callback;
 
 pub use begin::{NotBegun, Place, begin};
 pub(crate) use context::RecordingContext;

@@ -170,6 +170,7 @@ fn callbacks(
         body: body.to_string(),
         created_at: recording.ready_at.unwrap_or(begun.created_at),
     };
-    let received = voicemail.map(|voicemail| crate::voicemail::received(&ready, body, voicemail));
+    let received =
+        voicemail.map(|voicemail| super::voicemail_callback::received(&ready, body, voicemail));
     Some([ready].into_iter().chain(received).collect())
 }

@@ -2,14 +2,14 @@
 
 use serde_json::json;
 use yunling_domain::error_code::NOT_FOUND;
-use yunling_domain::numbers::masked;
 use yunling_domain::{AccountId, RecordingId};
 use yunling_store::audit::AuditEntry;
-use yunling_store::centre::voicemails::{self, NewVoicemail, Voicemail};
+use yunling_store::centre::voicemails::{self, Voicemail};
 use yunling_store::recordings::{self, Recording, RecordingState};
 use yunling_store::{Lane, Page, PageRequest};
 
 use crate::auth::{ReadRecordings, Scope, WriteSettings};
+use crate::recordings::voicemail_callback::shown_caller;
 use crate::{App, AppError, Granted};
 
 /// A message in the inbox.
@@ -27,15 +27,6 @@ impl Message {
             self.voicemail.origin.caller = shown_caller(&self.voicemail.origin);
         }
         self
-    }
-}
-
-/// The caller's number as shown without `numbers:read`.
-pub(super) fn shown_caller(origin: &NewVoicemail) -> String {
-    if origin.is_masked && !origin.caller.is_empty() {
-        masked(&origin.caller)
-    } else {
-        origin.caller.clone()
     }
 }
 

@@ -1,7 +1,5 @@
-//! Voicemail: the inbox and the `voicemail.received` callback.
+//! The voicemail inbox.
 
-mod callback;
 mod inbox;
 
-pub(crate) use callback::{callback_id, received};
 pub use inbox::{Message, delete, list, set_heard};

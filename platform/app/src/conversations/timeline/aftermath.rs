@@ -38,7 +38,7 @@ impl Aftermath {
                 let told: Vec<String> = recordings
                     .iter()
                     .map(|one| format!("msg_{}", one.begun.id))
-                    .flat_map(|id| [crate::voicemail::callback_id(&id), id])
+                    .flat_map(|id| [crate::recordings::voicemail_callback::callback_id(&id), id])
                     .collect();
                 deliveries::of_conversation(reader, account, conversation, &told).await?
             }

@@ -1,7 +1,8 @@
 //! The `voicemail.received` callback.
 
 use serde_json::Value;
-use yunling_store::centre::voicemails::Voicemail;
+use yunling_domain::numbers::masked;
+use yunling_store::centre::voicemails::{NewVoicemail, Voicemail};
 use yunling_store::deliveries::NewDelivery;
 
 const KIND: &str = "voicemail.received";
@@ -24,5 +25,14 @@ pub(crate) fn received(ready: &NewDelivery, mut body: Value, voicemail: &Voicema
         kind: KIND.to_owned(),
         body: body.to_string(),
         ..ready.clone()
+    }
+}
+
+/// The caller's number as shown without `numbers:read`.
+pub(crate) fn shown_caller(origin: &NewVoicemail) -> String {
+    if origin.is_masked && !origin.caller.is_empty() {
+        masked(&origin.caller)
+    } else {
+        origin.caller.clone()
     }
 }
