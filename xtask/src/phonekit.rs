@@ -1,10 +1,12 @@
 //! `cargo xtask phonekit`: builds `phonekit/dist`, which the binary embeds.
 
-use crate::workspace::{Workspace, run};
-use crate::{console, packages, provision};
-use anyhow::{Context, Result};
 use std::fs;
 use std::process::Command;
+
+use anyhow::{Context, Result};
+
+use crate::workspace::{Workspace, run};
+use crate::{console, packages, provision};
 
 /// Builds PhoneKit if its sources changed since the last build.
 pub(crate) fn build(workspace: &Workspace) -> Result<()> {

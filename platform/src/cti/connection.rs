@@ -3,10 +3,12 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use futures_util::StreamExt;
 use poem::web::Data;
 use poem::web::websocket::{Message, WebSocket, WebSocketStream};
-use poem::{Request, Response};
+use poem::{IntoResponse, Request, Response, handler};
 use serde_json::{Map, Value, json};
+use yunling_app::accounts::sign_in::Client;
 use yunling_app::agents::session;
 use yunling_app::agents::session::Session;
 use yunling_app::ports::AgentRef;
@@ -15,15 +17,9 @@ use yunling_domain::centre::acd::{Activity, AgentView};
 use yunling_domain::centre::operation::{Operation, Params};
 use yunling_domain::{Lang, error_code};
 
-use crate::calls::Hub;
-use crate::calls::centre::stream::Subscription;
-
-use futures_util::StreamExt;
-use poem::{IntoResponse, handler};
-use yunling_app::accounts::sign_in::Client;
-
 use super::{Handshake, limits, send};
-use crate::calls::centre::stream::flag;
+use crate::calls::Hub;
+use crate::calls::centre::stream::{Subscription, flag};
 
 const AUTH_TIMEOUT: Duration = Duration::from_secs(10);
 const HEARTBEAT: Duration = Duration::from_secs(5);

@@ -1,14 +1,12 @@
 //! Serves PhoneKit's files and its archive. They need no credentials.
 
-use poem::http::{StatusCode, header};
-use poem::web::Data;
-use poem::{Request, Response};
-use yunling_app::App;
-
 use std::borrow::Cow;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use poem::handler;
+use poem::http::{StatusCode, header};
+use poem::web::Data;
+use poem::{Request, Response, handler};
+use yunling_app::App;
 
 /// A file of PhoneKit's build, by its path under `phonekit/dist`.
 pub(crate) fn file(path: &str) -> Option<Cow<'static, [u8]>> {

@@ -7,18 +7,15 @@ mod sip_socket;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::SinkExt;
 use poem::http::header;
 use poem::web::websocket::{Message, WebSocketConfig, WebSocketStream};
-use poem::{Request, Route};
+use poem::{EndpointExt, Request, Route, get};
 use yunling_app::{App, AppError};
 use yunling_domain::{ApplicationId, error_code};
 
-use crate::calls::Hub;
-
-use futures_util::SinkExt;
-use poem::{EndpointExt, get};
-
 pub(crate) use self::files::file;
+use crate::calls::Hub;
 
 const SEND_TIMEOUT: Duration = Duration::from_secs(10);
 /// The library's default of 128 KiB would dominate an idle agent's memory.

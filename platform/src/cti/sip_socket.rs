@@ -4,22 +4,18 @@ use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::StreamExt;
 use poem::http::StatusCode;
-use poem::web::Data;
 use poem::web::websocket::{Message, WebSocket};
-use poem::{Request, Response};
+use poem::web::{Data, Path};
+use poem::{IntoResponse, Request, Response, handler};
 use tokio::sync::mpsc;
 use yunling_app::ports::AgentRef;
 use yunling_domain::ApplicationId;
-
-use crate::calls::Hub;
-
-use futures_util::StreamExt;
-use poem::web::Path;
-use poem::{IntoResponse, handler};
 use yunling_switch_contract as engine;
 
 use super::{Handshake, limits, send};
+use crate::calls::Hub;
 
 const MAX_QUEUED: usize = 64;
 /// Keeps proxies from closing an idle socket.

@@ -3,15 +3,12 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use poem::Route;
 use poem::http::StatusCode;
-use poem::web::Data;
+use poem::web::{Data, Html, Json};
+use poem::{EndpointExt, Error, Route, get, handler, post};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use yunling_app::App;
-
-use poem::web::{Html, Json};
-use poem::{EndpointExt, Error, get, handler, post};
 use yunling_carrier_sim::{CallState, Client, Dial};
 use yunling_domain::event::EventBody;
 

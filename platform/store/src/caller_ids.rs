@@ -1,8 +1,8 @@
 //! The call history by which a pool chooses a caller ID.
 
+use sea_orm::sea_query::Expr;
 use sea_orm::{
     ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QueryOrder, QuerySelect, Select,
-    sea_query::Expr,
 };
 use yunling_domain::campaign::{LineCall, PastCall};
 use yunling_domain::{AccountId, Micros};

@@ -11,7 +11,10 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+pub(crate) use authenticator::Authenticator;
+pub(crate) use bindings::{Bindings, Contact};
 use bytes::Bytes;
+pub(crate) use identity::Identity;
 use parking_lot::Mutex;
 use yunling_switch_contract::{Binding, EventSink, PhoneId};
 
@@ -21,9 +24,6 @@ use crate::sip::compose::Composer;
 use crate::sip::fields::options;
 use crate::sip::stack::{Message, Method, Stack, Target};
 use crate::supervision::Vitals;
-pub(crate) use authenticator::Authenticator;
-pub(crate) use bindings::{Bindings, Contact};
-pub(crate) use identity::Identity;
 
 /// The start of a keep-alive's Call-ID.
 pub(crate) const KEEP_ALIVE: &str = "keep-alive-";

@@ -6,13 +6,12 @@ pub mod session;
 
 use yunling_domain::error_code;
 
-use crate::ports::Centre;
-use crate::{App, AppError};
-
 pub use self::operate::{
     agent_ref, check_destination, is_supervisor, number_token, operate, operate_as,
     read_number_token, state, wallboard,
 };
+use crate::ports::Centre;
+use crate::{App, AppError};
 
 fn centre(app: &App) -> Result<&dyn Centre, AppError> {
     app.centre().ok_or_else(|| {

@@ -5,21 +5,19 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 use yunling_domain::centre::Agent;
 use yunling_domain::centre::acd::{AgentView, QueueView};
-use yunling_domain::centre::operation::BadParam;
-use yunling_domain::centre::operation::{Operation, Params, Refused};
+use yunling_domain::centre::operation::{BadParam, Operation, Params, Refused};
 use yunling_domain::{AccountId, ConversationId, Number, error_code};
 use yunling_store::audit::AuditEntry;
 use yunling_store::{Lane, StoreError};
 
+use super::centre;
 use crate::accounts::sign_in;
 use crate::auth::{Dial, ReadCalls};
+use crate::click_to_call::submit::gate;
 use crate::config::directory::Account;
 use crate::ports::AgentRef;
 use crate::secrets::{Plain, Sealed};
 use crate::{App, AppError, Granted};
-
-use super::centre;
-use crate::click_to_call::submit::gate;
 
 fn forbidden() -> AppError {
     AppError::new(error_code::SCOPE_MISSING)

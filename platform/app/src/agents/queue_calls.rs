@@ -10,14 +10,13 @@ use yunling_store::centre::queue_calls;
 use yunling_store::centre::queue_calls::QueueCall;
 use yunling_store::{Lane, RequestKind, StoreError};
 
-use crate::auth::{Dial, ReadCalls};
-use crate::config::directory::Account;
-use crate::{App, AppError, Granted};
-
 use super::centre;
+use crate::auth::{Dial, ReadCalls};
 use crate::click_to_call::submit::gate;
 use crate::compliance::{callee_caps, number_privacy};
+use crate::config::directory::Account;
 use crate::requests::idempotency::{Idempotency, Once, Repeatable};
+use crate::{App, AppError, Granted};
 
 /// The most customers of one queue that wait to be dialled.
 const MAX_PENDING: usize = 10_000;

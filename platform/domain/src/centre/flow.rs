@@ -5,10 +5,9 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 
+use super::config::or;
 use crate::ApplicationId;
 use crate::centre::{Destination, Name, Say, Skills};
-
-use super::config::or;
 
 #[derive(Debug, Clone, Deserialize)]
 pub struct Flow {

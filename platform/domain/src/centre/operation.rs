@@ -4,9 +4,8 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
-use crate::Number;
 use crate::centre::{Destination, Name, PhoneType};
-use crate::error_code;
+use crate::{Number, error_code};
 
 const MAX_NAME_BYTES: usize = 64;
 const MAX_TEXT_BYTES: usize = 256;

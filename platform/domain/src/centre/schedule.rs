@@ -1,12 +1,11 @@
 //! Business hours, holidays and make-up workdays.
 
+use chrono::{Datelike, NaiveDate, Timelike, Weekday};
 use chrono_tz::Tz;
 use serde::Deserialize;
 
 use crate::Micros;
 use crate::campaign::TimeOfDay;
-
-use chrono::{Datelike, NaiveDate, Timelike, Weekday};
 
 /// A stored schedule document.
 #[derive(Debug, Clone, Deserialize)]

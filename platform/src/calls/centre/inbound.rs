@@ -4,22 +4,20 @@ use std::sync::Arc;
 
 use yunling_app::agents;
 use yunling_app::config::directory::Trunk;
+use yunling_app::config::documents::IdentityName;
+use yunling_app::ports::Centre;
 use yunling_domain::centre::acd::Assignment;
 use yunling_domain::centre::{PhoneType, acd};
 use yunling_domain::conversation::centre::{Command, Message, Origin};
+use yunling_domain::numbers::from_trunk;
 use yunling_domain::{AccountId, Number, error_code};
 use yunling_switch_contract::{Incoming, PhoneId, Source};
 
+use super::start::mint;
 use crate::calls::centre::start::Start;
 use crate::calls::context::CallContext;
 use crate::calls::dispatch::admission::Share;
 use crate::calls::runtime::{CentreCall, Invite};
-
-use yunling_app::config::documents::IdentityName;
-use yunling_app::ports::Centre;
-use yunling_domain::numbers::from_trunk;
-
-use super::start::mint;
 
 /// A final SIP status. A refused INVITE leaves no record.
 type Status = u16;

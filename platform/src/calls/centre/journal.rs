@@ -10,11 +10,9 @@ use yunling_domain::centre::Name;
 use yunling_domain::centre::acd::{Activity, SignIn};
 use yunling_domain::conversation::centre::Visit;
 use yunling_domain::{AccountId, ConversationId, Micros};
-use yunling_store::centre::{queue_calls, visits};
+use yunling_store::centre::{agents as stored, queue_calls, visits};
 use yunling_store::deliveries::NewDelivery;
 use yunling_store::{DatabaseTransaction, Lane, StoreError, deliveries};
-
-use yunling_store::centre::agents as stored;
 
 const CAPACITY: usize = 200_000;
 const BATCH: usize = 100;

@@ -26,14 +26,12 @@ use yunling_domain::centre::{Name, acd};
 use yunling_domain::conversation::centre::Message;
 use yunling_domain::{AccountId, ConversationId, Micros, error_code};
 use yunling_store::StoreError;
-use yunling_store::centre::queue_calls;
+use yunling_store::centre::{agents as stored, queue_calls};
 use yunling_switch_contract::Incoming;
 
 use crate::calls::centre::journal::Entry;
 use crate::calls::centre::stream::Stream;
 use crate::calls::context::CallContext;
-
-use yunling_store::centre::agents as stored;
 
 const TICK: Duration = Duration::from_millis(100);
 const MAX_PENDING_INVITES: usize = 1_024;

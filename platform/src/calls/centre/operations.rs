@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::ports::{AgentRef, Operating};
+use yunling_app::ports::{AgentRef, Centre, Operating};
 use yunling_app::{App, AppError, agents};
 use yunling_domain::centre::Destination;
 use yunling_domain::centre::acd::{Activity, AgentView, QueueView};
@@ -17,8 +17,6 @@ use crate::calls::centre::journal::Entry;
 use crate::calls::centre::start::Start;
 use crate::calls::context::CallContext;
 use crate::calls::runtime::CentreCall;
-
-use yunling_app::ports::Centre;
 
 /// A status change is stored before its reply, unless the database is slow.
 const STORE_TIMEOUT: Duration = Duration::from_millis(20);

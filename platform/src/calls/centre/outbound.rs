@@ -2,9 +2,8 @@
 
 use std::sync::Arc;
 
-use yunling_domain::centre::Routing;
 use yunling_domain::centre::acd::{Outbound, Ticket};
-use yunling_domain::centre::{Prompt, acd};
+use yunling_domain::centre::{Prompt, Routing, acd};
 use yunling_domain::conversation::centre::Origin;
 use yunling_domain::{AccountId, ConversationId, Micros};
 use yunling_store::attempts::AttemptLane;

@@ -9,15 +9,14 @@ use yunling_domain::centre::acd::AgentView;
 use yunling_domain::centre::operation::Refused;
 use yunling_domain::{AccountId, Micros, error_code};
 use yunling_store::StoreError;
+use yunling_switch_contract as engine;
 use yunling_switch_contract::{Binding, LegId, PhoneId};
 
+use super::stream::Subscription;
 use crate::calls::Hub;
 use crate::calls::centre::journal::Entry;
 use crate::calls::centre::stream::Stream;
 use crate::calls::context::CallContext;
-
-use super::stream::Subscription;
-use yunling_switch_contract as engine;
 
 /// The WebPhone leg that an agent has now.
 #[derive(Debug)]

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use serde_json::json;
 use tokio::sync::oneshot;
+use yunling_app::conversations::status_callbacks::Listener;
 use yunling_app::{App, AppError, agents};
 use yunling_domain::centre::acd::Assignment;
 use yunling_domain::centre::{Destination, PhoneType, acd};
@@ -17,12 +18,8 @@ use yunling_store::{Lane, RequestKind, StoreError, attempts, clicks, requests};
 
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
-use crate::calls::runtime::CentreCall;
-
-use yunling_app::conversations::status_callbacks::Listener;
-
 use crate::calls::runtime::event_log::EventLog;
-use crate::calls::runtime::{self, Launch, Undialled};
+use crate::calls::runtime::{self, CentreCall, Launch, Undialled};
 
 pub(super) struct Start {
     pub(super) id: ConversationId,

@@ -1,11 +1,9 @@
 //! Agents' state and history, and their phones' registrations.
 
 use sea_orm::ConnectionTrait;
-use serde_json::Value;
-use serde_json::json;
-use yunling_domain::NodeNumber;
+use serde_json::{Value, json};
 use yunling_domain::centre::acd::{Activity, SignIn};
-use yunling_domain::{AccountId, Micros};
+use yunling_domain::{AccountId, Micros, NodeNumber};
 
 use crate::backend::values;
 use crate::{StoreError, backend};

@@ -7,9 +7,8 @@ use yunling_domain::campaign::Variables;
 use yunling_domain::centre::acd::Ticket;
 use yunling_domain::{AccountId, ConversationId, Micros, Number};
 
-use crate::StoreError;
-use crate::backend;
 use crate::backend::values;
+use crate::{StoreError, backend};
 
 /// A row stays until the customer answers or its tries are used up.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

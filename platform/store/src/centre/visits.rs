@@ -1,10 +1,9 @@
 //! Queue visits, the unit of queue reports.
 
 use sea_orm::ConnectionTrait;
-use yunling_domain::Micros;
 use yunling_domain::centre::acd::Exit;
 use yunling_domain::conversation::centre::Visit;
-use yunling_domain::{AccountId, ConversationId};
+use yunling_domain::{AccountId, ConversationId, Micros};
 
 use crate::backend::values;
 use crate::{StoreError, backend};

@@ -9,12 +9,11 @@ use serde_json::Value;
 use yunling_domain::centre::{Destination, Flow, Name, Routing};
 use yunling_domain::{AccountId, ApplicationId, Micros, Number};
 
+use super::Directory;
+use super::build::opened;
 use crate::config::documents::{Fields, ResourceKind, SecretName};
 use crate::config::stored::{StoredDoc, StoredSecret};
 use crate::secrets::{Fingerprint, Keyring, PasswordHash, Plain};
-
-use super::Directory;
-use super::build::opened;
 
 /// The version and time of each stored document's last change, by kind, account and key.
 pub(crate) type Revisions = HashMap<(String, String, String), (i64, Micros)>;

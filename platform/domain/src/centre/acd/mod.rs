@@ -10,16 +10,15 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use crate::centre::operation::{Refused, StatusChange};
-use crate::centre::{Name, Routing};
-use crate::{ApplicationId, ConversationId, Micros};
-
 use self::agent::AgentState;
 pub use self::messages::{
     Activity, AgentView, Assignment, Decision, Effect, Exit, Notice, Outbound, QueueView, Reason,
     Release, Request, SignIn, StatusEvent, Ticket,
 };
 use self::queue::{Match, QueueState};
+use crate::centre::operation::{Refused, StatusChange};
+use crate::centre::{Name, Routing};
+use crate::{ApplicationId, ConversationId, Micros};
 
 /// Gives a caller time to put the phone down before the call-back.
 const CALL_BACK_DELAY_MS: i64 = 2_000;

@@ -4,8 +4,7 @@ use std::sync::Arc;
 
 use super::members::{Member, Part};
 use super::{AgentEvent, Centre, Command, Effect, LegInfo, LegRole, Target};
-use crate::centre::acd::Assignment;
-use crate::centre::acd::{Release, Request};
+use crate::centre::acd::{Assignment, Release, Request};
 use crate::centre::operation::{CallControl, Refused, Supervision};
 use crate::centre::{Destination, Name, PhoneType};
 use crate::conversation::core::Core;

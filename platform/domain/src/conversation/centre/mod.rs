@@ -9,6 +9,12 @@ mod messages;
 mod queue;
 mod route;
 
+use self::members::{Member, Part};
+pub use self::messages::{
+    AgentEvent, CallEvent, Command, Effect, LegInfo, LegRole, Message, Origin, Plan, Subtype,
+    Target, Visit,
+};
+use self::queue::{QueueVisit, Waiting};
 use crate::ApplicationId;
 use crate::campaign::Variables;
 use crate::centre::acd::{Exit, Notice, Ticket};
@@ -21,13 +27,6 @@ use crate::conversation::{
     PlayEnd, Segment, Summary, Timer,
 };
 use crate::event::EventBody;
-
-use self::members::{Member, Part};
-pub use self::messages::{
-    AgentEvent, CallEvent, Command, Effect, LegInfo, LegRole, Message, Origin, Plan, Subtype,
-    Target, Visit,
-};
-use self::queue::{QueueVisit, Waiting};
 
 /// A caller who only listens may send no media, so silence ends an unconnected call only this late.
 const SILENT_CALLER_MS: u32 = 3_600_000;

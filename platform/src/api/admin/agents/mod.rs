@@ -5,20 +5,18 @@ pub(super) mod queue_calls;
 use poem::web::Data;
 use poem_openapi::param::Path;
 use poem_openapi::payload::Json;
+use poem_openapi::types::ToJSON;
 use poem_openapi::{Object, OpenApi};
 use yunling_app::auth::{Dial, ReadCalls};
 use yunling_app::{App, agents};
 use yunling_domain::centre::acd::{AgentView, QueueView};
 use yunling_domain::centre::operation::Params;
 
+use super::query::shown;
 use crate::api::admin::Problem;
 use crate::api::admin::body::JsonBody;
 use crate::api::admin::caller::{Caller, UserCaller};
 use crate::api::tags::Tags;
-
-use poem_openapi::types::ToJSON;
-
-use super::query::shown;
 
 /// An agent's live state.
 #[derive(Debug, Object)]

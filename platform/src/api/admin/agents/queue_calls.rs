@@ -12,12 +12,10 @@ use yunling_domain::centre::operation::Params;
 use crate::api::admin::Problem;
 use crate::api::admin::body::JsonBody;
 use crate::api::admin::caller::Caller;
-use crate::api::admin::once::OnceAnswer;
+use crate::api::admin::once::{OnceAnswer, keyed};
+use crate::api::admin::query::shown;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
-
-use crate::api::admin::once::keyed;
-use crate::api::admin::query::shown;
 
 /// A customer to dial when an agent is free.
 #[derive(Debug, Object)]

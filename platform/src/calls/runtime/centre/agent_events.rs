@@ -1,26 +1,20 @@
 //! Sends call events to agents, and follows other calls to their PSTN phones.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use serde_json::{Value, json};
 use yunling_app::agents;
-use yunling_app::ports::AgentRef;
-use yunling_app::ports::Centre;
+use yunling_app::ports::{AgentRef, Centre};
 use yunling_domain::centre::acd::Release;
 use yunling_domain::centre::{Name, PhoneType, acd};
 use yunling_domain::conversation::centre::{AgentEvent, CallEvent, LegRole, Subtype};
-use yunling_domain::conversation::{CallStatus, Party};
+use yunling_domain::conversation::{CallStatus, HangUpWhy, Party};
 use yunling_domain::{Number, NumberClass};
 use yunling_store::attempts::AttemptLane;
 
-use crate::calls::centre::stream::Customer;
+use crate::calls::centre::stream::{Customer, flag};
 use crate::calls::runtime::task::Task;
-
-use std::sync::atomic::Ordering;
-
-use yunling_domain::conversation::HangUpWhy;
-
-use crate::calls::centre::stream::flag;
 
 impl Task<'_> {
     pub(super) fn agent_ref(&self, number: Name) -> AgentRef {

@@ -15,13 +15,12 @@ use yunling_store::Lane;
 use yunling_store::centre::queue_calls;
 use yunling_store::centre::queue_calls::QueueCall;
 use yunling_store::centre::voicemails::NewVoicemail;
+use yunling_switch_contract as engine;
 use yunling_switch_contract::EventKind;
 
 use crate::calls::centre::journal::Entry;
 use crate::calls::runtime::Invite;
 use crate::calls::runtime::task::Task;
-
-use yunling_switch_contract as engine;
 
 /// A slow database must not delay routing.
 const LAST_AGENT_TIMEOUT: Duration = Duration::from_millis(500);

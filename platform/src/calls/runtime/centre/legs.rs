@@ -1,20 +1,19 @@
 //! Sets up the legs of a contact-centre call: inbound, to a number, or to an agent's phone.
 
 use serde_json::json;
+use yunling_app::compliance::caller_id_pools;
+use yunling_app::requests::click_spec::Side;
 use yunling_domain::centre::{Name, PhoneType};
 use yunling_domain::conversation::Party;
 use yunling_domain::conversation::centre::{LegInfo, LegRole, Target};
 use yunling_domain::{EndKind, Micros, Number};
+use yunling_switch_contract as engine;
 use yunling_switch_contract::{Codec, PhoneId};
 
 use crate::calls::runtime::leg::Place;
 use crate::calls::runtime::task::Task;
 use crate::calls::runtime::{CentreCall, Invite};
 use crate::calls::trunks::trunk;
-
-use yunling_app::compliance::caller_id_pools;
-use yunling_app::requests::click_spec::Side;
-use yunling_switch_contract as engine;
 
 impl Task<'_> {
     pub(super) async fn new_leg(
