@@ -16,7 +16,7 @@ pub(crate) fn callback_id(ready: &str) -> String {
 pub(crate) fn received(ready: &NewDelivery, mut body: Value, voicemail: &Voicemail) -> NewDelivery {
     let origin = &voicemail.origin;
     body["type"] = KIND.into();
-    body["from"] = super::inbox::shown_caller(origin).into();
+    body["from"] = shown_caller(origin).into();
     body["to"] = origin.called.as_str().into();
     body["flow"] = origin.flow.as_str().into();
     body["step"] = origin.step.as_str().into();
