@@ -43,9 +43,16 @@ trunks:
     #
     # How the carrier wants to be spoken to.
     # identity: p_asserted_identity              # | remote_party_id | none: the caller besides From
-    # from_domain: sip.example.com               # behind the @ of From; absent: our own address
+    # caller_format: national                    # as number_format; default: e164 if that is, else national
+    # domain: ims.carrier.example                # IMS: host of Request-URI, To and REGISTER; never resolved
+    # from_domain: sip.example.com               # host of From; default: domain, else our own address
+    # from_user: line7                           # user of From; the identity header keeps the caller ID
+    # user_phone: true                           # adds ;user=phone
     # home_area: "010"                           # mobiles of other areas get a 0 in front
     # codecs: [pcma, pcmu]                       # in order of preference
+    # media_from: [198.51.100.0/24]              # further addresses that may send RTP
+    # relatch: true                              # follow RTP whose source changes, as behind NAT
+    # srtp: required                             # off | optional | required; use it with TLS
     # reliable: supported                        # 100rel: off | supported | required
     # session_timer: off                         # absent: 1800 s, refreshed as the carrier likes
     # session_timer: { interval_s: 1800, min_s: 90, refresher: us }   # us | peer; min_s from 90

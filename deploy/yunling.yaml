@@ -153,6 +153,8 @@ calls:
   drain_s: 30
   # Whether this node runs queues and agents. In a cluster, leave it on for one node only.
   contact_centre: true
+  # Area codes by mobile prefix, for trunks with `home_area`. They override the built-in table.
+  # mobile_areas: { "1921000": "010" }
 
 speech:
   # A folder of studio recordings that take the place of the packs inside the program, one folder
@@ -164,6 +166,10 @@ speech:
   gap_ms: 150
   # The pause between two plays of a notice without keys, milliseconds.
   replay_gap_ms: 1000
+  # Silence between an answer and the first prompt, and between the last prompt and our hang-up,
+  # in milliseconds. Without it, carriers and handsets cut off the first and last words.
+  lead_in_ms: 500
+  lead_out_ms: 500
   # How much decoded media of the tenants' libraries is kept in memory, mebibytes.
   media_cache_mib: 256
 

@@ -83,6 +83,8 @@ pub struct CdrLegFacts<'a> {
     pub agent: Option<&'a str>,
     /// Additive `queue`.
     pub queue: Option<&'a str>,
+    /// Additive `noMedia`.
+    pub no_media: bool,
 }
 
 /// A call detail record.
@@ -153,6 +155,9 @@ pub struct CdrLegObject {
     pub agent_no: String,
     /// The queue that it came through.
     pub queue: String,
+    /// `1` if it was answered but no media arrived; otherwise left out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub no_media: Option<String>,
 }
 
 impl CdrObject {
@@ -205,6 +210,7 @@ impl CdrLegObject {
             sip_code: text_of(leg.sip_code),
             agent_no: text_of(leg.agent),
             queue: text_of(leg.queue),
+            no_media: leg.no_media.then(|| "1".to_owned()),
         }
     }
 }
@@ -238,6 +244,7 @@ mod tests {
             sip_code: None,
             agent: None,
             queue: None,
+ no_media: false,
         }
     }
 

@@ -159,6 +159,8 @@ pub enum EventBody {
         /// For so long, milliseconds.
         silent_ms: u64,
     },
+    /// The party answered, but no media arrived from it.
+    NoMedia,
     /// The conversation is being recorded.
     RecordingStarted {
         /// The recording.
@@ -278,6 +280,7 @@ impl EventBody {
             | Self::EarlyAudio { .. }
             | Self::MediaLost { .. } => true,
             Self::Accepted { .. }
+            | Self::NoMedia
             | Self::GateDecided { .. }
             | Self::Queued { .. }
             | Self::ThirdPartyAdded
@@ -334,6 +337,7 @@ impl EventBody {
             Self::AgentAction { .. } => "agent_action",
             Self::RoutingStopped => "routing_stopped",
             Self::MediaLost { .. } => "media_lost",
+            Self::NoMedia => "no_media",
             Self::RecordingStarted { .. } => "recording_started",
             Self::NotRecorded { .. } => "not_recorded",
             Self::RecordingEnded { .. } => "recording_ended",

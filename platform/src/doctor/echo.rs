@@ -144,6 +144,7 @@ async fn speak(engine: &mut Throwaway, to: SocketAddr) -> anyhow::Result<MediaFi
             | EventKind::Key { .. }
             | EventKind::PlayMark { .. }
             | EventKind::EarlyAudio
+            | EventKind::EarlyAudioStopped
             | EventKind::Held
             | EventKind::Resumed
             | EventKind::TransferRequested { .. }

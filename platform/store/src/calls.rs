@@ -72,6 +72,8 @@ pub struct Cdr {
     pub queue: Option<String>,
     /// The role of a contact-centre leg.
     pub role: Option<String>,
+    /// It was answered, but no media arrived.
+    pub no_media: bool,
 }
 
 impl Cdr {
@@ -158,6 +160,7 @@ impl TryFrom<Model> for Cdr {
             agent: row.agent,
             queue: row.queue,
             role: row.role,
+            no_media: row.no_media.unwrap_or(false),
         })
     }
 }
@@ -221,6 +224,7 @@ fn row(account: &AccountId, record: &Cdr) -> ActiveModel {
         agent: Set(record.agent.clone()),
         queue: Set(record.queue.clone()),
         role: Set(record.role.clone()),
+        no_media: Set(Some(record.no_media)),
     }
 }
 

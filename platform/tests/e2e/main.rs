@@ -12,6 +12,7 @@ mod calls_click;
 mod calls_notice;
 mod calls_trunk_states;
 mod calls_trunks;
+mod carriers;
 mod cluster_config;
 mod console;
 mod crash_batch;

@@ -74,8 +74,10 @@ pub enum EventKind {
         failure: Option<String>,
     },
     /// The first audio came before the answer: early media flows, and whoever hears the leg hears it.
-    /// Sent once for each Dial. It may arrive just behind the answer.
+    /// Sent again after [`EventKind::EarlyAudioStopped`]. It may arrive just behind the answer.
     EarlyAudio,
+    /// Early media has stopped arriving.
+    EarlyAudioStopped,
     /// No packet came for so long that the peer is taken for gone, neither media nor a report (RTCP).
     /// Sent once for each silence; never before the answer, nor while the peer has us on hold.
     MediaLost {
@@ -150,4 +152,6 @@ pub struct MediaFigures {
     pub round_trip_ms: Option<f32>,
     /// The latest that a packet of ours left after its due time, milliseconds.
     pub worst_lateness_ms: f32,
+    /// The call was answered for at least a second, and no media arrived after the answer.
+    pub no_media: bool,
 }

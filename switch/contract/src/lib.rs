@@ -25,7 +25,7 @@ pub use command::{Command, Dial, HangUpWhy, KeySource, Play, PlayId, PlayItem, P
 pub use event::{Event, EventKind, Media, MediaFigures, PlayEnd};
 pub use incoming::{Accept, Incoming, IncomingId, Source};
 pub use peer::{
-    Credentials, IdentityHeader, Peer, Refresher, ReliableProvisionals, SessionTimer, TlsTrust,
+    Credentials, IdentityHeader, Peer, Refresher, ReliableProvisionals, SessionTimer, SrtpMode, TlsTrust,
     Transport,
 };
 pub use phone::{Binding, DialPhone, PhoneId, WebSocket, WebSocketInput};

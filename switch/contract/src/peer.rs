@@ -1,4 +1,5 @@
 use std::fmt;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 /// A SIP transport.
@@ -53,8 +54,21 @@ pub struct Peer {
     pub credentials: Option<Credentials>,
     /// Where the caller's number is asserted besides From.
     pub identity: IdentityHeader,
-    /// The domain of From and of the identity header; absent: our own address.
+    /// The host of the Request-URI, To and the registration. It is never resolved.
+    pub domain: Option<String>,
+    /// The domain of From and of the identity header; absent: `domain`, else our own address.
     pub from_domain: Option<String>,
+    /// The From user; absent: the caller ID.
+    pub from_user: Option<String>,
+    /// Whether URIs carry `;user=phone`.
+    pub user_phone: bool,
+    /// Address ranges (address and prefix length) that may send media, besides the addresses of
+    /// the SDP and of the trunk.
+    pub media_from: Vec<(IpAddr, u8)>,
+    /// Whether media follows a peer whose source address or port changes without a re-INVITE.
+    pub relatch: bool,
+    /// Whether media is encrypted.
+    pub srtp: SrtpMode,
     /// Whose certificates are believed; only for [`Transport::Tls`].
     pub trust: TlsTrust,
     /// How long a call may go without a sign of life.
@@ -73,7 +87,13 @@ impl Peer {
             transport,
             credentials: None,
             identity: IdentityHeader::default(),
+            domain: None,
             from_domain: None,
+            from_user: None,
+            user_phone: false,
+            media_from: Vec::new(),
+            relatch: false,
+            srtp: SrtpMode::default(),
             trust: TlsTrust::default(),
             session_timer: SessionTimer::default(),
             reliable: ReliableProvisionals::default(),
@@ -162,5 +182,17 @@ pub enum ReliableProvisionals {
     #[default]
     Supported,
     /// Demanded of the peer.
+    Required,
+}
+
+/// SRTP with keys in the SDP (SDES, RFC 4568).
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default)]
+pub enum SrtpMode {
+    /// Plain RTP only.
+    #[default]
+    Off,
+    /// Offered over RTP/AVP, and used if the peer sends a key.
+    Optional,
+    /// Offered as RTP/SAVP. A call without a key is refused.
     Required,
 }

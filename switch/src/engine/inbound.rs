@@ -8,7 +8,7 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use yunling_switch_contract::{
-    Accept, IncomingId, MediaFigures, SessionTimer, Source, Termination, TerminationKind,
+    Accept, IncomingId, MediaFigures, SessionTimer, Source, SrtpMode, Termination, TerminationKind,
 };
 
 use super::courier::Courier;
@@ -107,21 +107,21 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
         (Method::Invite, _) if request.tag_of_to().is_none() && !source.is_websocket() => {}
         _ => return Some(request),
     }
-    let (trunks, timers): (Vec<_>, Vec<_>) =
-        core.sources.matching(source.address).into_iter().unzip();
+    let (trunks, terms): (Vec<_>, Vec<_>) =
+        core.sources.matching(source).into_iter().unzip();
     let is_phone = |identity: &Identity| {
         trunks.is_empty() || !identity.is_ambiguous || core.sink.is_account(&identity.phone.account)
     };
     if let Some(identity) = identity.filter(is_phone) {
         let authenticated = core.registrar.authenticate(&request, &identity, source);
-        match authenticated.and_then(|()| screen(&request, SessionTimer::default())) {
+        match authenticated.and_then(|()| screen(&request, SessionTimer::default(), SrtpMode::Off)) {
             Ok(()) => offer(core, request, source, Source::Phone(identity.phone)),
             Err(status) => respond(core, &request, source, &status),
         }
         return None;
     }
     // The platform chooses the trunk, so it is enough that one of them could take the call.
-    match timers.into_iter().map(|timer| screen(&request, timer)).reduce(Result::or) {
+    match terms.into_iter().map(|(timer, srtp)| screen(&request, timer, srtp)).reduce(Result::or) {
         Some(Ok(())) => offer(core, request, back, Source::Trunks(trunks)),
         Some(Err(status)) => respond(core, &request, back, &status),
         None => return Some(request),
@@ -144,7 +144,7 @@ fn offer(core: &Arc<Core>, invite: Message, back: Target, source: Source) {
     let Some(slot) = slot.filter(|_| !core.draining.load(Ordering::Acquire)) else {
         return respond(core, &invite, back, &Status::new(503));
     };
-    let inbox = Registry::open_inbox(&core.registry, invite.call_id());
+    let inbox = Registry::open_inbound(&core.registry, invite.call_id(), invite.tag_of_from());
     let trace = core.tracer.follow_pending(&invite);
     let (tag, mut out) = (core.ids.tag_for(&invite), Vec::new());
     let server = InviteServer::start(invite, back, tag, core.timers, &mut out);

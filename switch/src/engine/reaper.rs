@@ -51,7 +51,10 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
             (inbox, reaping, followed)
         }
         Orphan::Answered { dialog, .. } | Orphan::Phone { dialog } => {
-            let inbox = Registry::open_inbox(&core.registry, &dialog.call_id);
+            let inbox = match dialog.origin.as_ref().filter(|_| !is_phone) {
+                Some(_) => Registry::open_inbound(&core.registry, &dialog.call_id, Some(&dialog.remote_tag)),
+                None => Registry::open_inbox(&core.registry, &dialog.call_id),
+            };
             let followed = core.tracer.follow(&dialog.call_id, owner, &leg, 0);
             let ids = core.ids.restored(&leg, &dialog);
             let authorizer = Authorizer::new(credentials, servers, ids.cnonce.clone());

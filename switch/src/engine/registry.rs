@@ -248,6 +248,28 @@ impl Registry {
         Inbox { letters, registry: Arc::clone(registry), call_id: call_id.to_owned(), remains }
     }
 
+    /// The same for an inbound call. A proxy that routes our own call back to us keeps its Call-ID,
+    /// so the caller's tag is part of the key.
+    pub(super) fn open_inbound(registry: &Arc<Self>, call_id: &str, tag: Option<&str>) -> Inbox {
+        Self::open_inbox(registry, &inbound_key(call_id, tag))
+    }
+
+    /// The key under which the call of a message is found.
+    fn key_of(&self, message: &Message) -> String {
+        let (remote_tag, is_new) = match message.start() {
+            Start::Request(method) => {
+                (message.tag_of_from(), *method == Method::Invite && message.tag_of_to().is_none())
+            }
+            Start::Response { .. } => (message.tag_of_to(), false),
+        };
+        let key = inbound_key(message.call_id(), remote_tag);
+        if is_new || self.shard(&key).lock().contains_key(&key) {
+            key
+        } else {
+            message.call_id().to_owned()
+        }
+    }
+
     /// The call is over; its remains answer for it.
     fn bury(&self, call_id: &str, remains: Remains, now: Instant) {
         self.shard(call_id).lock().insert(call_id.to_owned(), Route::Gone(remains));
@@ -256,7 +278,8 @@ impl Registry {
 
     /// Takes a message to its call, or to those who answer for nobody's.
     pub(super) fn route(&self, message: Message, back: Target) -> Belongs {
-        let (belongs, late) = match self.shard(message.call_id()).lock().get(message.call_id()) {
+        let key = self.key_of(&message);
+        let (belongs, late) = match self.shard(&key).lock().get(&key) {
             Some(Route::Live(inbox)) => {
                 if let Err(mpsc::error::TrySendError::Full(_)) =
                     inbox.try_send(Box::new((message, back)))
@@ -334,6 +357,11 @@ impl Registry {
         let index = usize::try_from(hash % 16).unwrap_or(0);
         &self.routes[index]
     }
+}
+
+/// No header value contains a line break, so this cannot equal a Call-ID.
+fn inbound_key(call_id: &str, tag: Option<&str>) -> String {
+    format!("{call_id}\n{}", tag.unwrap_or_default())
 }
 
 #[cfg(test)]

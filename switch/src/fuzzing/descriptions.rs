@@ -1,7 +1,7 @@
 //! Session descriptions: offers and answers.
 
 use yunling_fuzz::Target;
-use yunling_switch_contract::Codec;
+use yunling_switch_contract::{Codec, SrtpMode};
 
 use super::LIMITS;
 use crate::sdp::{Session, take_answer, take_offer};
@@ -35,7 +35,7 @@ const WORDS: &[&str] = &[
 ];
 
 fn session() -> Session {
-    Session::new(7, "10.0.0.9:20000".parse().unwrap(), vec![Codec::Pcma, Codec::Pcmu])
+    Session::new(7, "10.0.0.9:20000".parse().unwrap(), vec![Codec::Pcma, Codec::Pcmu]).with_srtp(SrtpMode::Optional)
 }
 
 #[test]
@@ -43,6 +43,8 @@ fn any_description_is_survived_and_answered_line_by_line() {
     let head = "v=0\r\no=- 1 1 IN IP4 10.0.0.1\r\ns=-\r\nc=IN IP4 10.0.0.1\r\nt=0 0\r\n";
     let seeds = [
         "m=audio 4000 RTP/AVP 8\r\n",
+        "m=audio 4000 RTP/SAVP 8\r\n\
+         a=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA|2^20 WSH=64\r\n",
         "m=audio 4000 RTP/AVP 18 0 100\r\na=rtpmap:100 telephone-event/8000\r\na=sendonly\r\na=ptime:40\r\n",
         "m=video 6000 RTP/AVP 31 32\r\nm=audio 4000/1 RTP/AVP 97 8\r\na=rtpmap:97 PCMA/8000\r\n\
          c=IN IP6 2001:db8::1\r\na=rtcp:53020 IN IP4 10.0.0.3\r\na=maxptime:30\r\n",

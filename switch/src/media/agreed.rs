@@ -1,6 +1,9 @@
 use std::net::{IpAddr, SocketAddr};
 
+use ipnet::IpNet;
 use yunling_switch_contract::Codec;
+
+use crate::sdp::SrtpKeys;
 
 /// How far a leg's call is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -10,6 +13,15 @@ pub(crate) enum Phase {
     Early,
     /// Both ways.
     Answered,
+}
+
+/// A trunk's exceptions to strict latching.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub(crate) struct Latching {
+    /// Further addresses that the peer may send from.
+    pub(crate) ranges: Vec<IpNet>,
+    /// Another allowed source takes over once the latched one is silent.
+    pub(crate) relatch: bool,
 }
 
 /// What an offer and its answer settled for one leg (RFC 3264).
@@ -23,6 +35,8 @@ pub(crate) struct Agreed {
     pub(crate) remote_rtcp: SocketAddr,
     /// What we send. Either G.711 law is understood.
     pub(crate) codec: Codec,
+    /// The codec's payload type, if the peer maps it to another than the static one.
+    pub(crate) dynamic_type: Option<u8>,
     /// The payload type of telephone-event in packets to us (RFC 4733), if it was negotiated.
     pub(crate) telephone_event: Option<u8>,
     /// Another payload type that means telephone-event in packets to us: ours, where the peer
@@ -38,9 +52,16 @@ pub(crate) struct Agreed {
     pub(crate) receive: bool,
     /// The addresses that the peer may send from: those of its SDP and of its signalling.
     pub(crate) allowed: Vec<IpAddr>,
+    pub(crate) latching: Latching,
+    pub(crate) srtp: Option<SrtpKeys>,
 }
 
 impl Agreed {
+    /// The payload type of the audio that we send.
+    pub(super) fn audio_type(&self) -> u8 {
+        self.dynamic_type.unwrap_or(self.codec.payload_type())
+    }
+
     /// [`Self::ptime_ms`] as one of the frame lengths that the wheel can keep.
     pub(super) fn frame_ms(&self) -> u8 {
         (self.ptime_ms / 10 * 10).clamp(10, 60)
@@ -66,6 +87,9 @@ mod tests {
             send: true,
             receive: true,
             allowed: Vec::new(),
+            dynamic_type: None,
+            latching: Latching::default(),
+            srtp: None,
         };
         for (asked, kept) in [
             (0, 10),

@@ -35,6 +35,10 @@ impl LegEvents {
         self.emit(EventKind::EarlyAudio);
     }
 
+    pub(super) fn early_audio_stopped(&self) {
+        self.emit(EventKind::EarlyAudioStopped);
+    }
+
     /// The peer has sent nothing for so long.
     pub(super) fn media_lost(&self, silent: Duration) {
         let silent_ms = u64::try_from(silent.as_millis()).unwrap_or(u64::MAX);

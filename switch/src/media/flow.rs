@@ -24,6 +24,9 @@ const OPENING_PAUSE: Duration = Duration::from_millis(200);
 /// The least time that a browser has to reconnect.
 const WEBRTC_SILENCE: Duration = Duration::from_secs(30);
 
+/// A shorter call is not flagged for missing media.
+const MEDIA_EXPECTED_AFTER: Duration = Duration::from_secs(1);
+
 /// From the first description on.
 pub(super) struct Flow {
     pub(super) agreed: Agreed,
@@ -42,6 +45,8 @@ pub(super) struct Flow {
     opened: Option<Instant>,
     /// Digits that the platform sends to the peer.
     dtmf: Option<Box<Pressed>>,
+    /// When the call was answered, and how many packets had been received by then.
+    answered: Option<(Instant, u64)>,
 }
 
 impl Flow {
@@ -54,6 +59,7 @@ impl Flow {
             hearing: Hearing::new(&agreed),
             reports: Reports::new(&agreed, u64::from_be_bytes(seed), now),
             relay: Relay::new(),
+            answered: (agreed.phase == Phase::Answered).then_some((now, 0)),
             agreed,
             worst_lateness: Duration::ZERO,
             skipped: None,
@@ -65,7 +71,10 @@ impl Flow {
     }
 
     /// Another description, or the answer.
-    pub(super) fn renew(&mut self, agreed: Agreed) {
+    pub(super) fn renew(&mut self, agreed: Agreed, now: Instant) {
+        if agreed.phase == Phase::Answered {
+            self.answered.get_or_insert((now, self.hearing.reception().received()));
+        }
         self.hearing.renew(&agreed);
         self.reports.renew(&agreed);
         if self.agreed.phase != agreed.phase {
@@ -120,10 +129,10 @@ impl Flow {
         self.silence.look(signs, is_expected, longest, now)
     }
 
-    pub(super) fn report(&mut self, sockets: &LegSockets, now: Instant, bye: bool) {
+    pub(super) fn report(&mut self, sockets: &mut LegSockets, now: Instant, bye: bool) {
         // The WebRTC transport sends its own reports.
         if sockets.webrtc.is_none() {
-            self.reports.send(&sockets.rtcp, &self.sender, self.hearing.reception(), now, bye);
+            self.reports.send(sockets, &self.sender, self.hearing.reception(), now, bye);
         }
     }
 
@@ -168,7 +177,11 @@ impl Flow {
         let foreign_packets = self.hearing.foreign() + self.reports.foreign();
         let reception = self.hearing.reception();
         let peer = self.reports.peer();
+        let no_media = self.answered.is_some_and(|(at, before)| {
+            at.elapsed() >= MEDIA_EXPECTED_AFTER && reception.received() == before
+        });
         MediaFigures {
+            no_media,
             sent_packets: self.sender.packets(),
             received_packets: reception.received(),
             lost_packets: reception.lost(),

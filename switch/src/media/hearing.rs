@@ -1,7 +1,7 @@
 //! What a leg takes from its peer: whose packets, which keys.
 
 use std::net::SocketAddr;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use yunling_switch_contract::{Codec, KeySource};
 
@@ -22,6 +22,9 @@ const COMFORT_NOISE: u8 = 13;
 /// What RTCP that strayed to the RTP port looks like as RTP payload types (RFC 5761 §4).
 const STRAY_RTCP: std::ops::RangeInclusive<u8> = 72..=76;
 
+/// Early media has stopped after this long without a packet.
+const EARLY_SILENCE: Duration = Duration::from_millis(800);
+
 /// The receiving side of a connected leg.
 pub(super) struct Hearing {
     latch: Latch,
@@ -29,12 +32,23 @@ pub(super) struct Hearing {
     foreign: u64,
     telephone_events: TelephoneEvents,
     keys: KeyPairs,
+    /// Pairs tones with telephone-events: gateways leak part of a tone before its event.
+    tones: KeyPairs,
     /// Signalling has told of the telephone-event that is under way.
     is_told: bool,
     /// Present while in-band keys are awaited.
     detector: Option<Box<KeyDetector>>,
-    /// Audio came before the answer, and was told of.
-    early_audio_told: bool,
+    early: Early,
+}
+
+/// Audio before the answer.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Early {
+    Absent,
+    /// With the time of the last packet.
+    Flowing(Instant),
+    /// The peer has announced a pause with comfort noise, as between two rings.
+    Paused,
 }
 
 /// What a payload type means here.
@@ -49,14 +63,15 @@ enum Payload {
 impl Hearing {
     pub(super) fn new(agreed: &Agreed) -> Self {
         Self {
-            latch: Latch::new(agreed.remote, agreed.allowed.clone()),
+            latch: Latch::new(agreed.remote, agreed.allowed.clone()).with(&agreed.latching),
             reception: Reception::default(),
             foreign: 0,
             telephone_events: TelephoneEvents::default(),
             keys: KeyPairs::default(),
+            tones: KeyPairs::default(),
             is_told: false,
             detector: None,
-            early_audio_told: false,
+            early: Early::Absent,
         }
     }
 
@@ -86,7 +101,7 @@ impl Hearing {
         heard: &mut Heard,
         meter: &mut Meter,
     ) {
-        let source = self.latch.judge(datagram.from);
+        let source = self.latch.judge_at(datagram.from, datagram.arrived);
         match source {
             Source::Peer | Source::Candidate => {}
             Source::Straggler => return,
@@ -124,17 +139,19 @@ impl Hearing {
         match payload {
             Payload::Audio(codec) => {
                 heard.keep(&packet, What::Audio(codec), datagram.arrived);
-                if agreed.phase == Phase::Early && !self.early_audio_told {
-                    self.early_audio_told = true;
+                if agreed.phase == Phase::Early
+                    && std::mem::replace(&mut self.early, Early::Flowing(Instant::now())) == Early::Absent
+                {
                     events.early_audio();
                 }
                 self.reception.arrival(packet.timestamp, datagram.arrived);
                 if let Some(detector) = &mut self.detector {
                     let linear = g711::linear(codec);
                     let samples = packet.payload.iter().map(|code| linear[usize::from(*code)]);
-                    let keys = &mut self.keys;
+                    let (keys, tones) = (&mut self.keys, &mut self.tones);
                     detector.feed(samples, |key| {
-                        if keys.is_news(Way::Media, key, Instant::now()) {
+                        let now = Instant::now();
+                        if tones.is_news(Way::Tone, key, now) && keys.is_news(Way::Media, key, now) {
                             events.key(key, KeySource::InBand);
                         }
                     });
@@ -145,23 +162,39 @@ impl Hearing {
                 let now = Instant::now();
                 match self.telephone_events.packet(marker, timestamp, packet.payload) {
                     Some(key) if agreed.phase == Phase::Answered => {
-                        self.is_told = !self.keys.is_news(Way::Media, key, now);
-                        if !self.is_told {
+                        let is_new = self.tones.is_news(Way::Media, key, now);
+                        self.is_told = is_new && !self.keys.is_news(Way::Media, key, now);
+                        if is_new && !self.is_told {
                             events.key(key, KeySource::TelephoneEvent);
                         }
                     }
                     // Nobody has answered yet whose key it could be.
                     Some(_) => self.is_told = false,
-                    None => self.keys.is_held(now),
+                    None => {
+                        self.keys.is_held(now);
+                        self.tones.is_held(now);
+                    }
                 }
                 if !self.is_told {
                     heard.keep(&packet, What::Event, datagram.arrived);
                 }
             }
             Payload::Silent | Payload::Unknown => {
+                if payload == Payload::Silent && self.early != Early::Absent {
+                    self.early = Early::Paused;
+                }
                 heard.keep(&packet, What::Other, datagram.arrived);
             }
         }
+    }
+
+    /// Whether early media has just stopped.
+    pub(super) fn has_early_audio_stopped(&mut self, now: Instant) -> bool {
+        let has_stopped = matches!(self.early, Early::Flowing(at) if now >= at + EARLY_SILENCE);
+        if has_stopped {
+            self.early = Early::Absent;
+        }
+        has_stopped
     }
 
     /// A key came by signalling. Gives whether it is news.
@@ -188,6 +221,7 @@ fn payload(payload_type: u8, agreed: &Agreed) -> Payload {
     }
     match payload_type {
         COMFORT_NOISE => Payload::Silent,
+        _ if agreed.dynamic_type == Some(payload_type) => Payload::Audio(agreed.codec),
         _ => [Codec::Pcma, Codec::Pcmu]
             .into_iter()
             .find(|codec| codec.payload_type() == payload_type)

@@ -21,6 +21,8 @@ pub(super) enum Way {
     Media,
     /// By SIP INFO.
     Signalling,
+    /// As a tone, when tones are paired with telephone-events.
+    Tone,
 }
 
 /// Keys of one leg of which the other way has not told yet, the oldest first.

@@ -7,9 +7,14 @@
 
 use std::net::{IpAddr, SocketAddr};
 
+use super::Latching;
+
 /// Packets (one second's) from where the peer was before it moved that are still under way and must
 /// not draw us back. A peer that goes on from there has not moved, whatever its SDP says.
 const STRAGGLERS: u8 = 50;
+
+/// How long the latched source must be silent before another may take over: 200 ms.
+const RELATCH_SAMPLES: u32 = 1_600;
 
 /// One stream's destination and permitted source.
 #[derive(Debug, Clone)]
@@ -21,6 +26,9 @@ pub(super) struct Latch {
     told: SocketAddr,
     /// Where the peer was before it moved, and how many more packets from there are thrown away.
     left: Option<(SocketAddr, u8)>,
+    latching: Latching,
+    /// When the peer's last packet arrived, in samples.
+    heard_at: u32,
 }
 
 /// Whose packet it is.
@@ -39,21 +47,31 @@ pub(super) enum Source {
 impl Latch {
     /// Before the first packet: send to where SDP said.
     pub(super) fn new(told: SocketAddr, allowed: Vec<IpAddr>) -> Self {
-        Self { destination: told, latched: false, allowed, told, left: None }
+        let latching = Latching::default();
+        Self { destination: told, latched: false, allowed, told, left: None, latching, heard_at: 0 }
+    }
+
+    /// The same latch with a trunk's exceptions.
+    pub(super) fn with(self, latching: &Latching) -> Self {
+        Self { latching: latching.clone(), ..self }
+    }
+
+    fn allows(&self, ip: IpAddr) -> bool {
+        self.allowed.contains(&ip) || self.latching.ranges.iter().any(|range| range.contains(&ip))
     }
 
     /// After a re-INVITE: the next sound packet from an allowed address decides anew. Until then
     /// packets go to the new address, or, if SDP says what it said before, to where they went.
     pub(super) fn renew(&mut self, told: SocketAddr, allowed: Vec<IpAddr>) {
         self.left = None;
-        if told != self.told || !allowed.contains(&self.destination.ip()) {
+        self.allowed = allowed;
+        if told != self.told || !self.allows(self.destination.ip()) {
             if self.latched && self.destination != told {
                 self.left = Some((self.destination, STRAGGLERS));
             }
             self.destination = told;
         }
         self.told = told;
-        self.allowed = allowed;
         self.latched = false;
     }
 
@@ -62,8 +80,22 @@ impl Latch {
         self.destination
     }
 
-    /// Judges a packet by where it came from.
-    pub(super) fn judge(&mut self, from: SocketAddr) -> Source {
+    /// Judges a packet by its source and its time of arrival, in samples.
+    pub(super) fn judge_at(&mut self, from: SocketAddr, arrived: u32) -> Source {
+        let is_silent = arrived.wrapping_sub(self.heard_at) > RELATCH_SAMPLES;
+        let source = match self.judge(from) {
+            Source::Foreign if self.latching.relatch && is_silent && self.allows(from.ip()) => {
+                Source::Candidate
+            }
+            source => source,
+        };
+        if matches!(source, Source::Peer | Source::Candidate) {
+            self.heard_at = arrived;
+        }
+        source
+    }
+
+    fn judge(&mut self, from: SocketAddr) -> Source {
         if self.latched && from == self.destination {
             return Source::Peer;
         }
@@ -77,7 +109,7 @@ impl Latch {
         // a ringback server behind the same gateway, gives way to it. Only once, because nobody
         // takes over from there.
         let may_take_over = !self.latched || from == self.told;
-        if may_take_over && self.allowed.contains(&from.ip()) {
+        if may_take_over && self.allows(from.ip()) {
             Source::Candidate
         } else {
             Source::Foreign
@@ -118,6 +150,29 @@ mod tests {
             ("198.51.100.7:4000", Source::Foreign),
         ] {
             assert_eq!(latch.judge(at(from)), source, "{from}");
+        }
+    }
+
+    #[test]
+    fn a_trunk_may_allow_further_ranges() {
+        let ranges = vec!["198.51.100.0/24".parse().unwrap_or_default()];
+        let mut latch = latch().with(&Latching { ranges, relatch: false });
+        assert_eq!(latch.judge_at(at("203.0.113.5:4000"), 0), Source::Foreign);
+        assert_eq!(latch.judge_at(at("198.51.100.7:4000"), 0), Source::Candidate);
+    }
+
+    #[test]
+    fn relatching_needs_the_setting_a_silent_peer_and_an_allowed_source() {
+        for (relatch, from, arrived, source) in [
+            (true, "192.0.2.9:7000", 11_601, Source::Candidate),
+            (true, "192.0.2.9:7000", 10_160, Source::Foreign),
+            (true, "198.51.100.7:7000", 11_601, Source::Foreign),
+            (false, "192.0.2.9:7000", 11_601, Source::Foreign),
+        ] {
+            let mut latch = latch().with(&Latching { relatch, ..Latching::default() });
+            latch.hold(at("192.0.2.9:9999"));
+            assert_eq!(latch.judge_at(at("192.0.2.9:9999"), 10_000), Source::Peer);
+            assert_eq!(latch.judge_at(at(from), arrived), source, "{relatch} {from} {arrived}");
         }
     }
 

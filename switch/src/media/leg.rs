@@ -15,6 +15,7 @@ use super::playout::Playout;
 use super::pressed::{KeyPacket, Pressed};
 use super::relay::DATAGRAM_LEN;
 use super::socket::{Inbox, LegSockets, Port};
+use super::srtp::Srtp;
 use super::track::{Now, Track, limited};
 use super::webrtc::WebRtc;
 use super::{Agreed, g711, rtp, wheel};
@@ -84,9 +85,11 @@ impl Leg {
     /// Starts or changes the traffic, as was `ordered` at that time (since Unix's epoch). True if
     /// this is the first time.
     pub(super) fn connect(&mut self, agreed: Agreed, ordered: Duration, now: Instant) -> bool {
+        let previous = self.sockets.srtp.take();
+        self.sockets.srtp = agreed.srtp.map(|keys| Srtp::new(keys, previous));
         let first = match &mut self.flow {
             Some(flow) => {
-                flow.renew(agreed);
+                flow.renew(agreed, now);
                 false
             }
             None => {
@@ -254,6 +257,9 @@ impl Leg {
         meter: &mut Meter,
     ) {
         let Some(flow) = &mut self.flow else { return };
+        if !flow.is_answered() && flow.hearing.has_early_audio_stopped(due.at) {
+            self.events.early_audio_stopped();
+        }
         let codec = flow.agreed.codec;
         let samples = u16::from(flow.agreed.frame_ms()) * SAMPLES_PER_MS;
         let sent_dtmf = flow.send_dtmf(samples, &mut self.sockets, buffer, due.at);
@@ -289,7 +295,7 @@ impl Leg {
         if sent_dtmf || (is_supplied && !plays && filled == 0 && !flow.has_dtmf()) {
             // The peer is sent another leg's packets as they come; in a mix, its keys.
         } else if flow.may_send(due.at) {
-            let numbers = flow.sender.next(codec.payload_type(), samples, due.at);
+            let numbers = flow.sender.next(flow.agreed.audio_type(), samples, due.at);
             header.copy_from_slice(&numbers.to_bytes());
             let left = self.sockets.send_rtp(datagram, flow.hearing.peer());
             if left {
@@ -304,7 +310,7 @@ impl Leg {
         if let Some(webrtc) = &mut self.sockets.webrtc {
             webrtc.on_time(&self.sockets.rtp, due.at);
         } else if flow.reports.is_due(due.at) {
-            flow.report(&self.sockets, due.at, false);
+            flow.report(&mut self.sockets, due.at, false);
         }
         if let Some(play) = over {
             self.playout = None;
@@ -328,14 +334,10 @@ impl Leg {
             inbox.receive(self.socket(port), |_| ());
             return;
         };
-        match port {
-            Port::Rtp => self.sockets.receive_rtp(inbox, flow.agreed.remote, |datagram| {
-                flow.hearing.take(datagram, &flow.agreed, &self.events, heard, meter);
-            }),
-            Port::Rtcp => inbox.receive(&self.sockets.rtcp, |datagram| {
-                flow.reports.take(datagram, &flow.sender, meter);
-            }),
-        }
+        self.sockets.receive(port, inbox, flow.agreed.remote, |datagram| match port {
+            Port::Rtp => flow.hearing.take(datagram, &flow.agreed, &self.events, heard, meter),
+            Port::Rtcp => flow.reports.take(datagram, &flow.sender, meter),
+        });
     }
 
     /// Tells if the peer has fallen silent for longer than it may.
@@ -352,7 +354,7 @@ impl Leg {
     pub(super) fn end(&mut self) {
         if let Some(flow) = &mut self.flow {
             self.ending.leave(flow.figures());
-            flow.report(&self.sockets, Instant::now(), true);
+            flow.report(&mut self.sockets, Instant::now(), true);
         }
         self.finish_play(PlayEnd::LegEnded);
         self.finish_overlay(PlayEnd::LegEnded);
@@ -383,8 +385,8 @@ impl Leg {
 
     fn set_detector(&mut self) {
         if let Some(flow) = &mut self.flow {
-            let by_tones = flow.is_answered() && flow.agreed.telephone_event.is_none();
-            flow.hearing.listen_for_tones(self.keys_awaited && by_tones);
+            // Gateways send tones even after they have agreed to telephone-event.
+            flow.hearing.listen_for_tones(self.keys_awaited && flow.is_answered());
         }
     }
 }

@@ -66,6 +66,7 @@ mod sender;
 mod shard;
 mod silence;
 mod socket;
+mod srtp;
 mod takes;
 mod telephone_event;
 mod ties;
@@ -78,7 +79,7 @@ mod wheel;
 #[expect(clippy::unwrap_used, reason = "a test fails by panicking")]
 mod tests;
 
-pub(crate) use agreed::{Agreed, Phase};
+pub(crate) use agreed::{Agreed, Latching, Phase};
 pub use config::MediaConfig;
 pub(crate) use handle::MediaLeg;
 pub(crate) use plane::{MediaPlane, MediaStartError};

@@ -20,8 +20,14 @@ pub(super) const DATAGRAM_LEN: usize = super::socket::DATAGRAM_LEN;
 /// are a gap that the peer must see, many are silence.
 const PASSED_FOR: Duration = Duration::from_millis(100);
 
-/// A key is over when no packet of it has come for so long: two may be lost.
+/// A key that has ended is over after this long: its end packet comes three times.
 const PRESSED_FOR: Duration = Duration::from_millis(70);
+
+/// A key without its end packet is waited for this long, in case the rest is delayed.
+const STALLED_FOR: Duration = Duration::from_millis(600);
+
+/// The end bit of an event (RFC 4733 §2.3).
+const END: u8 = 0x80;
 
 /// Events beyond the keys (RFC 4733 §3.2) were not agreed on.
 const KEYS: u8 = 16;
@@ -41,13 +47,24 @@ const PACE: Duration = Duration::from_millis(4);
 pub(super) struct Relay {
     /// When a packet was passed on last.
     passed: Option<Instant>,
-    /// When a key's packet was passed on last.
-    pressed: Option<Instant>,
+    /// The key that was passed on last.
+    key: Option<Key>,
     tone: KeyTone,
     /// Packets that may follow now.
     room: u32,
     /// When the last one of `room` was gained.
     gained: Option<Instant>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct Key {
+    /// The SSRC and timestamp that the event came with.
+    source: (u32, u32),
+    /// The timestamp that it was sent with.
+    timestamp: Option<u32>,
+    has_ended: bool,
+    /// When its last packet was passed on.
+    at: Instant,
 }
 
 /// A datagram that is ready to go.
@@ -64,7 +81,7 @@ impl Relay {
     pub(super) fn new() -> Self {
         Self {
             passed: None,
-            pressed: None,
+            key: None,
             tone: KeyTone::default(),
             room: MOST_AT_ONCE,
             gained: None,
@@ -73,13 +90,13 @@ impl Relay {
 
     /// Whether another leg's packets keep the peer supplied.
     pub(super) fn supplies(&self, now: Instant) -> bool {
-        self.passed.is_some_and(|at| now < at + PASSED_FOR)
+        self.passed.is_some_and(|at| now < at + PASSED_FOR) || self.is_pressing(now)
     }
 
     /// Whether a key is under way to the peer. Nothing else goes out meanwhile, or its packets would
     /// not belong together.
     pub(super) fn is_pressing(&self, now: Instant) -> bool {
-        self.pressed.is_some_and(|at| now < at + PRESSED_FOR)
+        self.key.is_some_and(|key| now < key.at + if key.has_ended { PRESSED_FOR } else { STALLED_FOR })
     }
 
     /// Whether one more packet may go: a peer that is flooded floods nobody else.
@@ -108,9 +125,6 @@ impl Relay {
         let ready = self.passed_on((said, payload), agreed, sender, buffer, now);
         if ready.is_some() {
             self.passed = Some(now);
-            if said.what == What::Event {
-                self.pressed = Some(now);
-            }
         } else {
             sender.leave_out(said);
         }
@@ -126,7 +140,7 @@ impl Relay {
         now: Instant,
     ) -> Option<Ready> {
         let (head, body) = buffer.split_at_mut(rtp::HEADER_LEN);
-        let audio_type = agreed.codec.payload_type();
+        let audio_type = agreed.audio_type();
         let (header, length, samples) = match said.what {
             What::Audio(codec) => {
                 let samples = u16::try_from(payload.len()).ok().filter(|samples| *samples > 0)?;
@@ -144,9 +158,16 @@ impl Relay {
             }
             What::Event => {
                 let event = payload.first_chunk::<EVENT_LEN>().filter(|event| event[0] < KEYS)?;
+                let source = (said.ssrc, said.timestamp);
+                let new = Key { source, timestamp: None, has_ended: false, at: now };
+                let key = self.key.insert(self.key.filter(|key| key.source == source).unwrap_or(new));
+                (key.at, key.has_ended) = (now, key.has_ended || event[1] & END != 0);
                 match agreed.telephone_event {
                     Some(payload_type) => {
-                        let header = sender.pass_on(said, payload_type, 0, now)?;
+                        let mut header = sender.pass_on(said, payload_type, 0, now)?;
+                        // With another timestamp or a marker, the rest would be a second key.
+                        header.marker &= key.timestamp.is_none();
+                        header.timestamp = *key.timestamp.get_or_insert(header.timestamp);
                         body[..EVENT_LEN].copy_from_slice(event);
                         (header, EVENT_LEN, 0)
                     }
@@ -179,6 +200,33 @@ mod tests {
             .count();
         // Two seconds of it.
         assert!((590..=610).contains(&passed), "{passed}");
+    }
+
+    #[test]
+    fn a_delayed_key_stays_one_event() {
+        let agreed = crate::media::tests::hostile::agreed();
+        for delay_ms in [200, 2_000] {
+            let (mut relay, mut sender) = (Relay::new(), Sender::new(1, 1, 5_000));
+            let (mut now, mut sent) = (Instant::now(), Vec::new());
+            for step in 1..=6_u16 {
+                for _ in 0..if step == 4 { delay_ms / 20 } else { 1 } {
+                    now += Duration::from_millis(20);
+                    if step > 1 && !relay.supplies(now) {
+                        assert!(delay_ms > 600, "silence was sent in the middle of a key");
+                        sender.next(8, 160, now);
+                    }
+                }
+                let mut said = Said::for_test(7, step, 800);
+                said.what = What::Event;
+                let [high, low] = (step * 160).to_be_bytes();
+                let (event, mut buffer) = ([1, u8::from(step == 6) << 7, high, low], [0; DATAGRAM_LEN]);
+                relay.datagram((&said, &event), &agreed, &mut sender, &mut buffer, now);
+                sent.extend(rtp::parse(&buffer).map(|packet| (packet.marker, packet.timestamp)));
+            }
+            let expected: Vec<_> = (0..6).map(|index| (index == 0, 5_000)).collect();
+            assert_eq!(sent, expected, "{delay_ms} ms late");
+            assert!(!relay.supplies(now + PASSED_FOR));
+        }
     }
 
     #[test]

@@ -1,6 +1,5 @@
 //! A leg's RTCP: when its reports go out, and what the peer's say.
 
-use std::net::UdpSocket;
 use std::time::{Duration, Instant};
 
 use super::cname::cname;
@@ -10,7 +9,7 @@ use super::meter::Meter;
 use super::reception::Reception;
 use super::rtcp::{self, SenderInfo, SinceSenderReport};
 use super::sender::Sender;
-use super::socket::Datagram;
+use super::socket::{Datagram, LegSockets, Port};
 use super::{Agreed, wall_clock};
 use crate::random::Spread;
 
@@ -40,7 +39,7 @@ impl Reports {
         let mut spread = Spread::new(seed);
         let first_ms = INTERVAL_MS / 4 + spread.below(INTERVAL_MS / 2);
         Self {
-            latch: Latch::new(agreed.remote_rtcp, agreed.allowed.clone()),
+            latch: Latch::new(agreed.remote_rtcp, agreed.allowed.clone()).with(&agreed.latching),
             cname: cname(),
             spread,
             due: now + Duration::from_millis(first_ms),
@@ -63,7 +62,7 @@ impl Reports {
     /// Sends a report and draws the time of the next.
     pub(super) fn send(
         &mut self,
-        socket: &UdpSocket,
+        sockets: &mut LegSockets,
         sender: &Sender,
         reception: &mut Reception,
         now: Instant,
@@ -90,14 +89,14 @@ impl Reports {
         let mut buffer = [0; rtcp::MAX_LEN];
         let length = rtcp::build(&report, &mut buffer);
         // A lost report is made good by the next.
-        let _ = socket.send_to(&buffer[..length], self.latch.destination());
+        sockets.send(Port::Rtcp, &buffer[..length], self.latch.destination());
         let wait_ms = INTERVAL_MS / 2 + self.spread.below(INTERVAL_MS);
         self.due = now + Duration::from_millis(wait_ms);
     }
 
     /// Takes what came to the RTCP port.
     pub(super) fn take(&mut self, datagram: Datagram<'_>, sender: &Sender, meter: &mut Meter) {
-        let source = self.latch.judge(datagram.from);
+        let source = self.latch.judge_at(datagram.from, datagram.arrived);
         match source {
             Source::Peer | Source::Candidate => {}
             Source::Straggler => return,

@@ -16,6 +16,7 @@ use socket2::SockRef;
 use yunling_switch_contract::SAMPLE_RATE_HZ;
 
 use super::ports::PortLease;
+use super::srtp::Srtp;
 use super::wall_clock;
 use super::webrtc::WebRtc;
 
@@ -45,6 +46,8 @@ pub(super) struct LegSockets {
     pub(super) rtcp: UdpSocket,
     /// Set for a browser, which uses only the RTP port.
     pub(super) webrtc: Option<Box<WebRtc>>,
+    /// Set if the SDP gave SRTP keys.
+    pub(super) srtp: Option<Box<Srtp>>,
     /// After the sockets, so that the ports are free when they go back.
     lease: PortLease,
 }
@@ -54,29 +57,48 @@ impl LegSockets {
     pub(super) fn bind(address: IpAddr, lease: PortLease) -> io::Result<Self> {
         let rtp = bind(SocketAddr::new(address, lease.rtp()))?;
         let rtcp = bind(SocketAddr::new(address, lease.rtcp()))?;
-        Ok(Self { rtp, rtcp, webrtc: None, lease })
+        Ok(Self { rtp, rtcp, webrtc: None, srtp: None, lease })
     }
 
     /// Sends an RTP packet. Returns false if it was dropped.
     pub(super) fn send_rtp(&mut self, packet: &[u8], peer: SocketAddr) -> bool {
         match &mut self.webrtc {
             Some(webrtc) => webrtc.send(&self.rtp, packet),
-            None => self.rtp.send_to(packet, peer).is_ok(),
+            None => self.send(Port::Rtp, packet, peer),
         }
     }
 
-    /// Receives RTP. A browser's packets are authenticated, so they count as coming from `peer`.
-    pub(super) fn receive_rtp(
+    /// Sends a packet to a peer that is not a browser. Returns false if it was dropped.
+    pub(super) fn send(&mut self, port: Port, packet: &[u8], peer: SocketAddr) -> bool {
+        let socket = if port == Port::Rtp { &self.rtp } else { &self.rtcp };
+        match &mut self.srtp {
+            Some(srtp) => {
+                srtp.encrypt(port, packet).is_some_and(|packet| socket.send_to(&packet, peer).is_ok())
+            }
+            None => socket.send_to(packet, peer).is_ok(),
+        }
+    }
+
+    /// Receives and decrypts. A browser's packets are authenticated, so they count as coming from
+    /// `peer`.
+    pub(super) fn receive(
         &mut self,
+        port: Port,
         inbox: &mut Inbox,
         peer: SocketAddr,
         mut take: impl FnMut(Datagram<'_>),
     ) {
-        inbox.receive(&self.rtp, |datagram| match &mut self.webrtc {
-            Some(webrtc) => webrtc.receive(&self.rtp, datagram, |bytes| {
+        let socket = if port == Port::Rtp { &self.rtp } else { &self.rtcp };
+        inbox.receive(socket, |datagram| match (&mut self.webrtc, &mut self.srtp) {
+            (Some(webrtc), _) if port == Port::Rtp => webrtc.receive(socket, datagram, |bytes| {
                 take(Datagram { bytes, from: peer, arrived: datagram.arrived });
             }),
-            None => take(datagram),
+            (_, Some(srtp)) => {
+                if let Some(plain) = srtp.decrypt(port, datagram.bytes) {
+                    take(Datagram { bytes: &plain, ..datagram });
+                }
+            }
+            _ => take(datagram),
         });
     }
 

@@ -38,12 +38,12 @@ impl Contact {
         let (source, is_stream) = (self.flow.address, self.flow.is_reliable());
         let is_direct = UriParts::parse(&self.uri).is_some_and(|uri| {
             uri.host.parse() == Ok(source.ip().to_canonical())
-                && (is_stream || uri.port.unwrap_or(5060) == source.port())
         });
         match (self.flow.is_websocket(), is_direct) {
             (true, _) => None,
-            (false, true) => is_stream.then_some(STREAM_KEEP_ALIVE_S),
-            (false, false) => Some(NAT_KEEP_ALIVE_S),
+            (false, true) if is_stream => Some(STREAM_KEEP_ALIVE_S),
+            // STUN or an ALG can hide a NAT.
+            (false, _) => Some(NAT_KEEP_ALIVE_S),
         }
     }
 }

@@ -2,10 +2,12 @@
 
 mod negotiate;
 mod parse;
+mod sdes;
 mod session;
 mod webrtc;
 
 pub(crate) use negotiate::{Agreement, Unusable, take_answer, take_offer};
+pub(crate) use sdes::{MasterKey, SrtpKeys, Suite};
 pub(crate) use session::{Session, TELEPHONE_EVENT};
 pub(crate) use webrtc::{LocalWebRtc, RemoteWebRtc, WebRtcKeys};
 

@@ -6,7 +6,8 @@ use yunling_switch_contract::Codec;
 
 use super::Direction;
 use super::parse::{self, Description, Media};
-use super::session::{self, AnswerLine, Session};
+use super::sdes::SrtpKeys;
+use super::session::{AnswerLine, Session};
 use super::webrtc::{self, RemoteWebRtc};
 
 /// What both sides agreed on, as we see it.
@@ -18,6 +19,8 @@ pub(crate) struct Agreement {
     pub remote_rtcp: SocketAddr,
     /// What we send and take.
     pub codec: Codec,
+    /// The codec's payload type, if the peer maps it to another than the static one.
+    pub dynamic_type: Option<u8>,
     /// The payload type of telephone-event, as the peer numbers it.
     pub telephone_event: Option<u8>,
     /// Ours, where the peer answered with another: RFC 3264 §5.1 has it send with our number, and
@@ -29,6 +32,8 @@ pub(crate) struct Agreement {
     pub send: bool,
     /// The peer may send.
     pub receive: bool,
+    /// Present if the media is encrypted with keys from the SDP.
+    pub srtp: Option<SrtpKeys>,
 }
 
 /// Why a description of the peer's is of no use.
@@ -47,16 +52,18 @@ pub(crate) enum Unusable {
     /// A browser's description lacks what WebRTC needs.
     #[error("the peer's session description has no ICE credentials or SHA-256 fingerprint")]
     NoKeys,
+    #[error("the peer's session description has no supported SRTP key")]
+    NoSrtpKey,
 }
 
 /// Takes the peer's answer to our offer.
 pub(crate) fn take_answer(answer: &str, session: &Session) -> Result<Agreement, Unusable> {
     let description = read(answer, session)?;
     let media = usable_audio(&description, session).next().ok_or(Unusable::NoAudio)?;
-    let (codec, _) = common_codec(media, session.codecs()).ok_or(Unusable::NoCommonCodec)?;
-    let agreement = agree(media, codec)?;
+    let format = common_codec(media, session.codecs()).ok_or(Unusable::NoCommonCodec)?;
+    let agreement = agree(media, format, session)?;
     // Ours is free for the peer's events unless the peer gave the number to something else.
-    let ours = session::TELEPHONE_EVENT;
+    let ours = session.telephone_event;
     let differs = agreement.telephone_event.is_some_and(|theirs| theirs != ours)
         && media.mapping(&ours.to_string()).is_none();
     Ok(Agreement { telephone_event_too: differs.then_some(ours), ..agreement })
@@ -71,17 +78,16 @@ pub(crate) fn take_offer(
     if usable_audio(&description, session).next().is_none() {
         return Err(Unusable::NoAudio);
     }
-    let (chosen, codec, payload_type) = description
+    // Some gateways offer the audio twice, with and without SRTP.
+    let (chosen, format @ (codec, payload_type)) = description
         .media
         .iter()
         .enumerate()
         .filter(|(_, media)| is_usable_audio(media, session))
-        .find_map(|(index, media)| {
-            let (codec, payload_type) = common_codec(media, session.codecs())?;
-            Some((index, codec, payload_type))
-        })
+        .filter_map(|(index, media)| Some((index, common_codec(media, session.codecs())?)))
+        .min_by_key(|(index, _)| session.crypto.and(description.media[*index].crypto).is_none())
         .ok_or(Unusable::NoCommonCodec)?;
-    let agreement = agree(&description.media[chosen], codec)?;
+    let agreement = agree(&description.media[chosen], format, session)?;
     let lines: Vec<AnswerLine<'_>> = description
         .media
         .iter()
@@ -94,6 +100,7 @@ pub(crate) fn take_offer(
                     payload_type,
                     telephone_event: agreement.telephone_event,
                     direction: Direction::of(agreement.send, agreement.receive),
+                    crypto: media.crypto,
                 }
             } else {
                 let (kind, protocol) = (media.kind, media.protocol);
@@ -113,8 +120,11 @@ fn usable_audio<'a, 'b>(
 }
 
 fn is_usable_audio(media: &Media<'_>, session: &Session) -> bool {
-    let protocols: &[&str] =
-        if session.webrtc.is_some() { &[webrtc::PROTOCOL] } else { &["RTP/AVP", "RTP/AVPF"] };
+    let protocols: &[&str] = match (&session.webrtc, session.crypto) {
+        (Some(_), _) => &[webrtc::PROTOCOL],
+        (None, Some(_)) => &["RTP/AVP", "RTP/AVPF", "RTP/SAVP", "RTP/SAVPF"],
+        (None, None) => &["RTP/AVP", "RTP/AVPF"],
+    };
     media.kind == "audio" && media.port != 0 && protocols.contains(&media.protocol)
 }
 
@@ -140,7 +150,19 @@ fn speaks(media: &Media<'_>, format: &str, codec: Codec) -> bool {
     }
 }
 
-fn agree(media: &Media<'_>, codec: Codec) -> Result<Agreement, Unusable> {
+fn agree(
+    media: &Media<'_>,
+    (codec, format): (Codec, &str),
+    session: &Session,
+) -> Result<Agreement, Unusable> {
+    let srtp = session.crypto.zip(media.crypto).map(|(ours, theirs)| SrtpKeys {
+        suite: theirs.suite,
+        local: ours.key,
+        remote: theirs.key,
+    });
+    if srtp.is_none() && (session.requires_srtp || media.protocol.starts_with("RTP/SAVP")) {
+        return Err(Unusable::NoSrtpKey);
+    }
     let address = media.address.ok_or(Unusable::NoAddress)?;
     let (rtcp_port, rtcp_address) =
         media.rtcp.unwrap_or((media.port.checked_add(1).unwrap_or(media.port), None));
@@ -156,11 +178,13 @@ fn agree(media: &Media<'_>, codec: Codec) -> Result<Agreement, Unusable> {
         remote: SocketAddr::new(address, media.port),
         remote_rtcp: SocketAddr::new(rtcp_address.unwrap_or(address), rtcp_port),
         codec,
+        dynamic_type: format.parse().ok().filter(|payload_type| (96..128).contains(payload_type)),
         telephone_event,
         telephone_event_too: None,
         ptime_ms: ptime(media),
         send: media.direction.receives() && !held,
         receive: media.direction.sends(),
+        srtp,
     })
 }
 
@@ -222,6 +246,8 @@ mod tests {
             remote: "10.0.0.1:4000".parse().unwrap(),
             remote_rtcp: "10.0.0.1:4001".parse().unwrap(),
             codec: Codec::Pcma,
+            dynamic_type: None,
+            srtp: None,
             telephone_event: None,
             telephone_event_too: None,
             ptime_ms: 20,

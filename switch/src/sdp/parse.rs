@@ -3,6 +3,7 @@
 use std::net::IpAddr;
 
 use super::Direction;
+use super::sdes::Crypto;
 
 /// A session description.
 #[derive(Debug, Default)]
@@ -32,6 +33,8 @@ pub(super) struct Media<'a> {
     pub maxptime_ms: Option<u16>,
     /// From `a=rtcp` (RFC 3605).
     pub rtcp: Option<(u16, Option<IpAddr>)>,
+    /// The first `a=crypto` that we support.
+    pub crypto: Option<Crypto>,
     maps: Vec<(&'a str, &'a str)>,
 }
 
@@ -89,6 +92,7 @@ fn media_line(value: &str) -> Option<Media<'_>> {
         ptime_ms: None,
         maxptime_ms: None,
         rtcp: None,
+        crypto: None,
         maps: Vec::new(),
     })
 }
@@ -115,6 +119,7 @@ fn attribute<'a>(media: &mut Media<'a>, attribute: &'a str) {
                 media.maps.push((format, encoding.trim()));
             }
         }
+        "crypto" if media.crypto.is_none() => media.crypto = Crypto::parse(value),
         "ptime" => media.ptime_ms = milliseconds(value),
         "maxptime" => media.maxptime_ms = milliseconds(value),
         "rtcp" => {

@@ -4,10 +4,12 @@ use std::fmt::Write as _;
 use std::net::SocketAddr;
 use std::sync::OnceLock;
 
-use yunling_switch_contract::Codec;
+use yunling_switch_contract::{Codec, SrtpMode};
 
 use super::Direction;
+use super::sdes::{Crypto, MasterKey, Suite};
 use super::webrtc::{self, LocalWebRtc};
+use crate::random;
 
 /// The payload type that we give telephone-event in our own offers.
 pub(crate) const TELEPHONE_EVENT: u8 = 101;
@@ -24,6 +26,14 @@ pub(crate) struct Session {
     pub(super) webrtc: Option<Box<LocalWebRtc>>,
     /// Our DTLS role, which the first answer fixes.
     pub(super) dtls_role: OnceLock<&'static str>,
+    /// Our SRTP key, if the leg may use SDES.
+    pub(super) crypto: Option<Crypto>,
+    pub(super) requires_srtp: bool,
+    /// The payload type of telephone-event in our offers.
+    pub(super) telephone_event: u8,
+    /// The streams that we refused, before and after the audio. A later offer must repeat them
+    /// (RFC 3264 §8).
+    refused: [String; 2],
 }
 
 /// An `m=` line of an answer.
@@ -36,6 +46,8 @@ pub(super) enum AnswerLine<'a> {
         payload_type: &'a str,
         telephone_event: Option<u8>,
         direction: Direction,
+        /// The attribute of the offer that we chose.
+        crypto: Option<Crypto>,
     },
     /// Refused.
     Refused { kind: &'a str, protocol: &'a str, formats: &'a [&'a str] },
@@ -52,13 +64,35 @@ impl Session {
             media: String::new(),
             webrtc: None,
             dtls_role: OnceLock::new(),
+            crypto: None,
+            requires_srtp: false,
+            telephone_event: TELEPHONE_EVENT,
+            refused: Default::default(),
         }
+    }
+
+    /// The same session with a new SRTP key, unless `mode` is off.
+    pub(crate) fn with_srtp(self, mode: SrtpMode) -> Self {
+        let crypto = (mode != SrtpMode::Off).then(|| Crypto {
+            tag: 1,
+            suite: Suite::Sha1_80,
+            key: MasterKey(random::bytes()),
+        });
+        Self { crypto, requires_srtp: mode == SrtpMode::Required, ..self }
     }
 
     /// A session with a browser.
     pub(crate) fn webrtc(id: u32, local: LocalWebRtc, codecs: Vec<Codec>) -> Self {
         let plain = Self::new(id, local.candidate, codecs);
         Self { webrtc: Some(Box::new(local)), ..plain }
+    }
+
+    pub(crate) fn srtp_mode(&self) -> SrtpMode {
+        match self.crypto {
+            None => SrtpMode::Off,
+            Some(_) if self.requires_srtp => SrtpMode::Required,
+            Some(_) => SrtpMode::Optional,
+        }
     }
 
     /// The codecs that we speak on this leg, in order of preference.
@@ -69,28 +103,41 @@ impl Session {
     /// An offer of all that we speak.
     pub(crate) fn offer(&mut self) -> String {
         let mut text = String::with_capacity(512);
-        let protocol = if self.webrtc.is_some() { webrtc::PROTOCOL } else { "RTP/AVP" };
+        let protocol = match self.webrtc {
+            Some(_) => webrtc::PROTOCOL,
+            None if self.requires_srtp => "RTP/SAVP",
+            None => "RTP/AVP",
+        };
+        text.push_str(&self.refused[0]);
         let _infallible = write!(text, "m=audio {} {protocol}", self.local.port());
         for codec in &self.codecs {
             let _infallible = write!(text, " {}", codec.payload_type());
         }
-        let _infallible = write!(text, " {TELEPHONE_EVENT}\r\n");
+        let _infallible = write!(text, " {}\r\n", self.telephone_event);
         for codec in &self.codecs {
             let _infallible =
                 write!(text, "a=rtpmap:{} {}/8000\r\n", codec.payload_type(), codec.name());
         }
-        push_telephone_event(&mut text, TELEPHONE_EVENT);
+        push_telephone_event(&mut text, self.telephone_event);
         text.push_str("a=ptime:20\r\na=sendrecv\r\n");
         text.extend(self.webrtc.as_ref().map(|local| local.attributes("actpass")));
+        text.extend(self.crypto.as_ref().map(Crypto::line));
+        text.push_str(&self.refused[1]);
         self.describe(text)
     }
 
     /// An answer of these lines.
     pub(super) fn answer(&mut self, lines: &[AnswerLine<'_>]) -> String {
         let mut text = String::with_capacity(512);
+        let mut side = 0;
+        self.refused = Default::default();
         for line in lines {
             match line {
-                AnswerLine::Audio { protocol, codec, payload_type, telephone_event, direction } => {
+                AnswerLine::Audio { protocol, codec, payload_type, telephone_event, direction, crypto } => {
+                    side = 1;
+                    // Static payload types belong to the codecs.
+                    let dynamic = telephone_event.filter(|event| *event >= 96);
+                    self.telephone_event = dynamic.unwrap_or(self.telephone_event);
                     let port = self.local.port();
                     let _infallible = write!(text, "m=audio {port} {protocol} {payload_type}");
                     if let Some(event) = telephone_event {
@@ -104,10 +151,16 @@ impl Session {
                     let _infallible = write!(text, "a=ptime:20\r\na={}\r\n", direction.name());
                     let role = self.dtls_role.get().unwrap_or(&"passive");
                     text.extend(self.webrtc.as_ref().map(|local| local.attributes(role)));
+                    if let (Some(ours), Some(theirs)) = (&mut self.crypto, crypto) {
+                        *ours = Crypto { key: ours.key, ..*theirs };
+                        self.requires_srtp |= protocol.starts_with("RTP/SAVP");
+                        text.push_str(&ours.line());
+                    }
                 }
                 AnswerLine::Refused { kind, protocol, formats } => {
-                    let _infallible =
-                        write!(text, "m={kind} 0 {protocol} {}\r\n", formats.join(" "));
+                    let line = format!("m={kind} 0 {protocol} {}\r\n", formats.join(" "));
+                    text.push_str(&line);
+                    self.refused[side].push_str(&line);
                 }
             }
         }

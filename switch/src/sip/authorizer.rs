@@ -94,9 +94,12 @@ impl Authorizer {
     /// another one may have taken over. Ports are not compared: carriers answer from others than they
     /// are called at.
     pub(crate) fn is_foreign(&self, status: u16, source: Target) -> bool {
-        matches!(status, 401 | 407)
-            && self.has_password()
-            && !self.servers.contains(&source.address.ip().to_canonical())
+        matches!(status, 401 | 407) && self.has_password() && !self.is_server(source.address.ip())
+    }
+
+    /// Whether an address is one of the trunk's.
+    pub(crate) fn is_server(&self, ip: IpAddr) -> bool {
+        self.servers.contains(&ip.to_canonical())
     }
 
     /// Whether there is a password that a challenge could be answered with.

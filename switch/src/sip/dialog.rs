@@ -1,11 +1,13 @@
 //! A dialog, early or confirmed (RFC 3261 §12): its state, and the requests that we send within it.
 
+use std::net::IpAddr;
+
 use bytes::Bytes;
 use yunling_switch_contract::DialogState;
 
 use super::call::Hop;
 use super::compose::Composer;
-use super::fields::{self, NameAddr, param};
+use super::fields::{self, NameAddr, UriParts, param};
 use super::ids::CallIds;
 use super::invite::{Invite, LocalParty};
 use super::stack::{Message, Method, Target};
@@ -21,6 +23,8 @@ pub(crate) struct Dialog {
     ids: CallIds,
     local: LocalParty,
     trunk: Target,
+    /// The trunk's SIP domain, which must not be resolved.
+    domain: Option<String>,
 }
 
 impl Dialog {
@@ -41,7 +45,7 @@ impl Dialog {
             local_cseq: answer.cseq(),
             origin: None,
         };
-        Self { state, ids: invite.ids.clone(), local: invite.local.clone(), trunk }
+        Self { state, ids: invite.ids.clone(), local: invite.local.clone(), trunk, domain: invite.domain.clone() }
     }
 
     /// The dialog of an inbound call (§12.1.1).
@@ -50,7 +54,7 @@ impl Dialog {
         if let Some(origin) = &mut state.origin {
             origin.invite = None;
         }
-        Self { state, ids: ours.ids.clone(), local: ours.local.clone(), trunk }
+        Self { state, ids: ours.ids.clone(), local: ours.local.clone(), trunk, domain: ours.domain.clone() }
     }
 
     /// A dialog as it was stored, to be ended by another process than the one that began it.
@@ -61,7 +65,7 @@ impl Dialog {
         trunk: Target,
     ) -> Self {
         state.local_cseq = state.local_cseq.saturating_add(RESTORED_GAP);
-        Self { state, ids, local, trunk }
+        Self { state, ids, local, trunk, domain: None }
     }
 
     /// What a restarted engine needs.
@@ -105,11 +109,23 @@ impl Dialog {
     /// Where requests of this dialog are sent: to the first route, else to the remote target; to
     /// the trunk if that leads nowhere.
     pub(crate) fn hop(&self) -> Hop {
+        let next = UriParts::parse(self.next_hop()).map(|uri| uri.host);
+        if next.zip(self.domain.as_deref()).is_some_and(|(host, domain)| host.eq_ignore_ascii_case(domain))
+            || next.and_then(|host| host.parse().ok()).is_some_and(|ip| self.is_behind_nat(ip))
+        {
+            return Hop::Known(self.trunk);
+        }
         Hop::Uri {
             uri: self.next_hop().to_owned(),
             usual: self.local.transport,
             otherwise: self.trunk,
         }
+    }
+
+    /// A private address means nothing to us if the trunk itself is public.
+    fn is_behind_nat(&self, next_hop: IpAddr) -> bool {
+        let is_private = |ip: IpAddr| matches!(ip.to_canonical(), IpAddr::V4(ip) if ip.is_private());
+        is_private(next_hop) && !is_private(self.trunk.address.ip())
     }
 
     fn next_hop(&self) -> &str {

@@ -57,6 +57,13 @@ fn transport_parameter(transport: Transport) -> &'static str {
     }
 }
 
+/// A trunk's host as a URI writes it, with its port unless that is the default.
+pub(crate) fn host_port(peer: &Peer) -> String {
+    let host = bracketed(&clean_host(&peer.host));
+    let port = peer.port.filter(|port| *port != peer.transport.usual_port());
+    port.map_or(host.clone(), |port| format!("{host}:{port}"))
+}
+
 /// All that the INVITE of one attempt says, the same for every repetition of it and for a restarted
 /// engine.
 #[derive(Debug, Clone)]
@@ -80,6 +87,8 @@ pub(crate) struct Invite {
     pub routes: Vec<String>,
     /// The peer is an agent's phone.
     pub is_phone: bool,
+    /// The trunk's SIP domain, which must not be resolved.
+    pub domain: Option<String>,
     /// The identity header for a trunk, or Call-Info for a phone.
     extra_header: Option<(&'static str, String)>,
 }
@@ -94,33 +103,36 @@ impl Invite {
         (to, from): (&str, &str),
         local: LocalParty,
     ) -> Self {
-        let (to, user) = (escape_user(to), escape_user(from));
-        let host = bracketed(&clean_host(&peer.host));
-        let port = peer.port.filter(|port| *port != peer.transport.usual_port());
-        let port = port.map(|port| format!(":{port}")).unwrap_or_default();
-        let from_domain = peer.from_domain.as_deref().map(clean_host);
+        let (to, from) = (escape_user(to), escape_user(from));
+        let user = peer.from_user.as_deref().map_or_else(|| from.clone(), escape_user);
+        let domain = peer.domain.as_deref().map(clean_host);
+        let host = domain.as_deref().map_or_else(|| host_port(peer), bracketed);
+        let phone = if peer.user_phone { ";user=phone" } else { "" };
+        let from_domain = peer.from_domain.as_deref().map(clean_host).or(domain.clone());
         let our_host = bracketed(&from_domain.unwrap_or_else(|| local.advertised.ip().to_string()));
-        let from_uri = format!("sip:{user}@{our_host}");
+        let from_uri = format!("sip:{user}@{our_host}{phone}");
+        let caller = format!("<sip:{from}@{our_host}{phone}>");
         let identity = match peer.identity {
             IdentityHeader::None => None,
             IdentityHeader::PAssertedIdentity => {
-                Some(("P-Asserted-Identity", format!("<{from_uri}>")))
+                Some(("P-Asserted-Identity", caller))
             }
             IdentityHeader::RemotePartyId => Some((
                 "Remote-Party-ID",
-                format!("<{from_uri}>;party=calling;screen=yes;privacy=off"),
+                format!("{caller};party=calling;screen=yes;privacy=off"),
             )),
         };
         Self {
             ids: ids.of(leg, attempt),
-            uri: format!("sip:{to}@{host}{port}{}", transport_parameter(local.transport)),
-            to_uri: format!("sip:{to}@{host}{port}"),
+            uri: format!("sip:{to}@{host}{phone}{}", transport_parameter(local.transport)),
+            to_uri: format!("sip:{to}@{host}{phone}"),
             from_uri,
             user,
             session_timer: peer.session_timer,
             reliable: peer.reliable,
             routes: Vec::new(),
             is_phone: false,
+            domain,
             extra_header: identity,
             local,
         }
@@ -144,6 +156,7 @@ impl Invite {
             reliable: peer.map(|peer| peer.reliable).unwrap_or_default(),
             routes: Vec::new(),
             is_phone: peer.is_none(),
+            domain: peer.and_then(|peer| peer.domain.clone()),
             extra_header: None,
         }
     }
@@ -173,10 +186,18 @@ impl Invite {
             reliable: ReliableProvisionals::Off,
             routes: Vec::new(),
             is_phone: true,
+            domain: None,
             extra_header: dial
                 .auto_answer
                 .then(|| ("Call-Info", format!("<sip:{host}>;answer-after=0"))),
             local,
+        }
+    }
+
+    /// Points the Request-URI at the target of a redirect. A SIP domain stays.
+    pub(crate) fn redirect(&mut self, address: SocketAddr) {
+        if let (None, Some((user, rest))) = (&self.domain, self.uri.rsplit_once('@')) {
+            self.uri = format!("{user}@{address}{}", rest.find(';').map_or("", |at| &rest[at..]));
         }
     }
 

@@ -5,7 +5,7 @@ use yunling_switch_contract::Peer;
 
 use crate::sip::compose::{ALLOW, Composer};
 use crate::sip::fields::uri::{bracketed, clean_host, escape_user};
-use crate::sip::invite::LocalParty;
+use crate::sip::invite::{LocalParty, host_port};
 use crate::sip::stack::Method;
 
 /// What tells one request from all others.
@@ -95,18 +95,12 @@ impl Request {
     }
 }
 
-/// The domain that we register in: the one that our calls name as theirs, else the trunk's host.
+/// The domain that we register in: the trunk's SIP domain, else that of From, else its host.
 fn domain(peer: &Peer) -> String {
-    match &peer.from_domain {
+    match peer.domain.as_ref().or(peer.from_domain.as_ref()) {
         Some(domain) => bracketed(&clean_host(domain)),
         None => host_port(peer),
     }
-}
-
-fn host_port(peer: &Peer) -> String {
-    let host = bracketed(&clean_host(&peer.host));
-    let port = peer.port.filter(|port| *port != peer.transport.usual_port());
-    port.map_or(host.clone(), |port| format!("{host}:{port}"))
 }
 
 fn transport(peer: &Peer) -> &'static str {

@@ -1,20 +1,24 @@
 //! Finds the trunks that an inbound call may come from, by its source address.
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::IpAddr;
 use std::sync::Arc;
+use std::time::Instant;
 
 use futures_util::future::join_all;
 use ipnet::IpNet;
 use parking_lot::RwLock;
 use tokio::sync::Notify;
-use yunling_switch_contract::{SessionTimer, TrunkPlan};
+use yunling_switch_contract::{SessionTimer, SrtpMode, Transport, TrunkPlan};
 
-use crate::sip::stack::Stack;
+use crate::sip::stack::{Stack, Target};
 use crate::sip::timers::Timers;
 use crate::supervision::Vitals;
 
 /// Seconds between look-ups. The resolver caches answers for their TTL.
 const REFRESH_S: u32 = 5;
+
+/// The most addresses that are remembered of one trunk.
+const MAX_SERVERS: usize = 256;
 
 /// The addresses of all trunks. Names are resolved in advance, so an INVITE never waits for DNS.
 pub(crate) struct Sources {
@@ -25,14 +29,23 @@ pub(crate) struct Sources {
 
 struct Entry {
     plan: TrunkPlan,
-    servers: Vec<(IpAddr, u16)>,
+    /// With the time at which DNS last gave each.
+    servers: Vec<((IpAddr, u16), Instant)>,
 }
 
 impl Entry {
     fn networks(&self) -> impl Iterator<Item = IpNet> {
         let listed =
             self.plan.accept_from.iter().filter_map(|(ip, bits)| IpNet::new(*ip, *bits).ok());
-        self.servers.iter().map(|(ip, _)| IpNet::from(*ip)).chain(listed)
+        self.servers.iter().map(|((ip, _), _)| IpNet::from(*ip)).chain(listed)
+    }
+
+    /// A registrar keeps sending calls until our registration expires, even if DNS has moved on.
+    fn locate(&mut self, servers: Vec<(IpAddr, u16)>, timers: Timers, now: Instant) {
+        let keep_s = self.plan.register.as_ref().map_or(0, |register| register.expires_s);
+        self.servers.retain(|(old, seen)| now < *seen + timers.second * keep_s && !servers.contains(old));
+        self.servers.splice(..0, servers.into_iter().map(|server| (server, now)));
+        self.servers.truncate(MAX_SERVERS);
     }
 }
 
@@ -57,7 +70,11 @@ impl Sources {
         let entry = |plan: &TrunkPlan| {
             let previous =
                 || Some(entries.iter().find(|old| old.plan.peer == plan.peer)?.servers.clone());
-            let servers = self.stack.located(&plan.peer).or_else(previous).unwrap_or_default();
+            let located = || {
+                let servers = self.stack.located(&plan.peer)?.into_iter();
+                Some(servers.map(|server| (server, Instant::now())).collect())
+            };
+            let servers = previous().or_else(located).unwrap_or_default();
             Entry { plan: plan.clone(), servers }
         };
         *entries = plans.iter().map(entry).collect();
@@ -66,12 +83,17 @@ impl Sources {
     }
 
     /// The trunks at this IP and port, or else all that accept the IP.
-    pub(crate) fn matching(&self, source: SocketAddr) -> Vec<(Arc<str>, SessionTimer)> {
-        let (entries, ip) = (self.entries.read(), source.ip().to_canonical());
-        let is_exact = |entry: &Entry| entry.servers.contains(&(ip, source.port()));
-        let has_exact = entries.iter().any(is_exact);
-        entries
+    pub(crate) fn matching(&self, source: Target) -> Vec<(Arc<str>, (SessionTimer, SrtpMode))> {
+        let (entries, ip) = (self.entries.read(), source.address.ip().to_canonical());
+        let is_exact = |entry: &Entry| {
+            entry.servers.iter().any(|(server, _)| *server == (ip, source.address.port()))
+        };
+        // The source of a datagram can be forged, which a TLS trunk is meant to rule out.
+        let entries = entries
             .iter()
+            .filter(|entry| source.is_reliable() || entry.plan.peer.transport != Transport::Tls);
+        let has_exact = entries.clone().any(is_exact);
+        entries
             .filter(|entry| {
                 if has_exact {
                     is_exact(entry)
@@ -79,7 +101,7 @@ impl Sources {
                     entry.networks().any(|network| network.contains(&ip))
                 }
             })
-            .map(|entry| (Arc::clone(&entry.plan.name), entry.plan.peer.session_timer))
+            .map(|Entry { plan, .. }| (Arc::clone(&plan.name), (plan.peer.session_timer, plan.peer.srtp)))
             .collect()
     }
 
@@ -92,7 +114,7 @@ impl Sources {
             let servers = self.stack.locate(peer).await;
             let mut entries = self.entries.write();
             if let Some(entry) = entries.get_mut(index).filter(|entry| entry.plan.peer == *peer) {
-                entry.servers = servers;
+                entry.locate(servers, timers, Instant::now());
             }
         }))
         .await;

@@ -154,6 +154,7 @@ fn settings(http: SocketAddr, sip: SocketAddr, set_up: &SetUp<'_>) -> serde_json
             "queue_max_len": 10_000_000,
             "queue_max_wait": { "notices_s": 3_600 },
         },
+        "speech": { "lead_in_ms": 0, "lead_out_ms": 0 },
         "resources": ["./tenant.yaml"],
         "log": { "filter": "warn" },
     })

@@ -100,6 +100,7 @@ const OWNERS: &[(&str, &[&str])] = &[
     ("rsipstack", &["yunling-switch"]),
     ("sea-orm", &["yunling-store"]),
     ("sea-orm-migration", &["yunling-store"]),
+    ("rtc-srtp", &["yunling-switch"]),
     ("str0m", &["yunling-switch", "yunling-bench"]),
 ];
 

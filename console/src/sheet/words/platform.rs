@@ -19,6 +19,10 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                             "national, e164 or {\"prefix\": \"9\"}.",
                         )
                         .how(How::Like("national")),
+                    w("caller_format", "主叫号码格式", "Caller ID format")
+                        .hint("取值同号码格式。", "Takes the same values as the number format.")
+                        .how(How::Like("national"))
+                        .rare(),
                     w("home_area", "本地区号", "Home area")
                         .hint("区外手机前加 0。", "Mobiles of elsewhere get a 0 in front.")
                         .how(How::Like("010"))
@@ -38,7 +42,18 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                         .rare(),
                     w("codecs", "编码", "Codecs").rare(),
                     w("identity", "主叫号码头域", "Header with the caller's number").rare(),
-                    w("from_domain", "From 域名", "Domain of From").rare(),
+                    w("domain", "SIP 域", "SIP domain")
+                        .hint("IMS 线路的域名，不做 DNS 解析。", "The domain of an IMS line. It is never resolved.")
+                        .how(How::Like("ims.carrier.example"))
+                        .rare(),
+                    w("from_domain", "From 域名", "From domain").rare(),
+                    w("from_user", "From 用户名", "From user").rare(),
+                    w("user_phone", "添加 user=phone", "Add user=phone").rare(),
+                    w("media_from", "媒体来源白名单", "Accept media from")
+                        .how(How::Like("198.51.100.0/24"))
+                        .rare(),
+                    w("relatch", "跟随媒体源地址变化", "Follow a changed media source").rare(),
+                    w("srtp", "媒体加密（SRTP）", "Media encryption (SRTP)").rare(),
                     w("session_timer", "会话定时", "Session timer")
                         .hint("off 或 {\"interval_s\": 1800}。", "off or {\"interval_s\": 1800}.")
                         .rare(),

@@ -147,6 +147,7 @@ pub(crate) fn leg_facts<'a>(leg: &'a Cdr, from: &'a str, to: &'a str) -> CdrLegF
         sip_code: leg.sip_code,
         agent: leg.agent.as_deref(),
         queue: leg.queue.as_deref(),
+        no_media: leg.no_media,
     }
 }
 

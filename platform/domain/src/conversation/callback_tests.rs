@@ -22,6 +22,7 @@ fn sample() -> CdrFacts<'static> {
         sip_code: None,
         agent: None,
         queue: None,
+ no_media: false,
     };
     let callee = CdrLegFacts {
         seq: 1,

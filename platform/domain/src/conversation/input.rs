@@ -42,8 +42,10 @@ pub enum LegInput {
         /// It carried a description of media.
         early_media: bool,
     },
-    /// The first audio of it arrived before its answer.
+    /// Early media has started to arrive.
     EarlyAudio,
+    /// Early media has stopped arriving.
+    EarlyAudioStopped,
     /// It picked up, and media was agreed on.
     Answered,
     /// A play is over.

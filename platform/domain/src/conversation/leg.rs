@@ -69,6 +69,7 @@ pub(super) enum LegEvent {
     },
     /// Audio came before the answer.
     EarlyAudio,
+    EarlyAudioStopped,
     /// It has picked up.
     Answered,
     /// Its current play has ended.
@@ -175,6 +176,7 @@ impl Leg {
                 Some(LegEvent::Rings { early_media })
             }
             (Stage::Dialling, LegInput::EarlyAudio) => Some(LegEvent::EarlyAudio),
+            (Stage::Dialling, LegInput::EarlyAudioStopped) => Some(LegEvent::EarlyAudioStopped),
             (Stage::Dialling, LegInput::Answered) => {
                 self.disarm(effects);
                 self.answered_at = Some(effects.now);

@@ -137,6 +137,10 @@ pub fn title(body: &EventBody) -> Words {
             format!("{silent_ms} 毫秒无媒体流"),
             format!("nothing was heard for {silent_ms} ms"),
         ),
+        EventBody::NoMedia => Words::new(
+            "接通后未收到任何媒体流，通话可能无声",
+            "no media arrived after the answer; the call may have been silent",
+        ),
         EventBody::RecordingStarted { .. } => Words::new("开始录音", "recording"),
         EventBody::NotRecorded { why } => {
             Words::new(format!("未录音：{why}"), format!("not recorded: {why}"))
@@ -171,6 +175,7 @@ pub const fn sign(body: &EventBody) -> char {
         | EventBody::TrunkFailed { .. }
         | EventBody::VoiceMissing { .. }
         | EventBody::MediaLost { .. }
+        | EventBody::NoMedia
         | EventBody::NotRecorded { .. } => '✗',
         EventBody::Dialling { .. } => '→',
         EventBody::Ringing { .. } => '☎',

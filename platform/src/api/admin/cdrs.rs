@@ -80,6 +80,9 @@ struct CallDetailLeg {
     agent_no: String,
     /// The queue that it came through; notices, captchas and clicks come through none.
     queue: String,
+    /// `1` if the call was answered but no media arrived from this party; otherwise left out.
+    #[oai(skip_serializing_if_is_none)]
+    no_media: Option<String>,
 }
 
 impl From<CdrObject> for CallDetailRecord {
@@ -121,6 +124,7 @@ impl From<CdrLegObject> for CallDetailLeg {
             sip_code: leg.sip_code,
             agent_no: leg.agent_no,
             queue: leg.queue,
+            no_media: leg.no_media,
         }
     }
 }

@@ -264,7 +264,7 @@ fn reaped(outcome: ReapOutcome) -> Reaped {
 }
 
 fn orphan(context: &CallContext, attempt: &Attempt) -> Option<Orphan> {
-    let directory = context.app.directory();
+    let (directory, settings) = (context.app.directory(), &context.app.settings().calls);
 
     let dialog =
         attempt.dialog.clone().and_then(|value| serde_json::from_value::<DialogState>(value).ok());
@@ -276,13 +276,11 @@ fn orphan(context: &CallContext, attempt: &Attempt) -> Option<Orphan> {
     if let Some(dialog) = dialog {
         return Some(Orphan::Answered { peer, dialog });
     }
-    let number = |stored: &str| {
-        Number::parse_dialable(stored).ok().map(|number| trunk::number(&number, dialled))
-    };
+    let number = |stored: &str| Number::parse_dialable(stored).ok();
     Some(Orphan::Invited {
         peer,
         attempt: attempt.try_no.saturating_sub(1),
-        to: number(&attempt.queued.to_number)?,
-        from: number(attempt.queued.from_number.as_deref()?)?,
+        to: trunk::called(&number(&attempt.queued.to_number)?, dialled, settings),
+        from: trunk::caller_id(&number(attempt.queued.from_number.as_deref()?)?, dialled),
     })
 }

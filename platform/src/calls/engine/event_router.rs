@@ -146,6 +146,7 @@ fn only_tells(kind: &EventKind) -> bool {
         | EventKind::Ringing { .. }
         | EventKind::Key { .. }
         | EventKind::EarlyAudio
+        | EventKind::EarlyAudioStopped
         | EventKind::PlayMark { .. } => true,
         EventKind::Answered { .. }
         | EventKind::PlayFinished { .. }

@@ -14,6 +14,7 @@ pub(crate) fn leg_input(kind: &engine::EventKind) -> Option<LegInput> {
             LegInput::Ringing { code: *code, early_media: *early_media }
         }
         engine::EventKind::EarlyAudio => LegInput::EarlyAudio,
+        engine::EventKind::EarlyAudioStopped => LegInput::EarlyAudioStopped,
         engine::EventKind::Answered { .. } => LegInput::Answered,
         engine::EventKind::PlayFinished { play, end } => {
             let end = match end {

@@ -183,8 +183,8 @@ impl Task<'_> {
             owner: self.route.owner(),
             attempt,
             peer: trunk::peer(&chosen),
-            to: trunk::number(&route.to, &chosen),
-            from: trunk::number(&route.from, &chosen),
+            to: trunk::called(&route.to, &chosen, &self.context.app.settings().calls),
+            from: trunk::caller_id(&route.from, &chosen),
             codecs: trunk::codecs(&chosen),
         };
         leg.place = Place::Engine;

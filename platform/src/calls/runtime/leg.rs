@@ -35,6 +35,10 @@ pub(super) struct Leg {
     pub(super) refused: Option<Fault>,
     pub(super) figures: MediaFigures,
     pub(super) is_answered: bool,
+    /// Set from the answer to the first play.
+    pub(super) answered_at: Option<Instant>,
+    /// When a play last reached its end.
+    pub(super) played_at: Option<Instant>,
     pub(super) announcements: u32,
     /// Held back until its row is stored: recovery can only complete a leg that it finds.
     pub(super) initiated: Option<LegStatus>,
@@ -88,6 +92,8 @@ impl Leg {
             refused: None,
             figures: MediaFigures::default(),
             is_answered: false,
+            answered_at: None,
+            played_at: None,
             announcements: 0,
             initiated: None,
             span: Span::none(),

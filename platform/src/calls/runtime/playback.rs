@@ -1,12 +1,14 @@
 //! Turns the state machine's segments into audio for the engine.
 
 use std::sync::Arc;
+use std::time::Instant;
 
 use yunling_app::click_to_call::voices;
 use yunling_app::config::directory::Application;
 use yunling_app::media::render::{Piece, Rendered};
 use yunling_app::requests::click_spec::VoiceNames;
 use yunling_domain::Micros;
+use yunling_domain::centre::PhoneType;
 use yunling_domain::conversation::{Input, LegInput, Party, PlayEnd, Segment};
 use yunling_domain::event::EventBody;
 use yunling_switch_contract::{Command, Play, PlayId, PlayItem, PlayMode, Prompt};
@@ -67,7 +69,7 @@ impl Task<'_> {
             }
             _ => Vec::new(),
         };
-        let items = match &self.prompts {
+        let mut items: Vec<PlayItem> = match &self.prompts {
             _ if !loaded.is_empty() => loaded.iter().map(item).collect(),
             _ if what == Segment::Prompt => return false,
             Prompts::Rendered(rendered) if what == Segment::FinishVoice => {
@@ -95,9 +97,26 @@ impl Task<'_> {
                 pieces.iter().map(item).collect()
             }
         };
+        let answered_at = self.leg_mut(party).answered_at.take().filter(|_| !what.repeats());
+        if let ms @ 1.. = self.silence_left_ms(party, answered_at, app.settings().speech.lead_in_ms) {
+            items.insert(0, PlayItem::Silence { ms });
+        }
         let play = Play { leg: self.leg(party).id.clone(), play: PlayId(play), items, mode };
         self.engine.direct(Command::Play(Box::new(play))).await;
         true
+    }
+
+    /// How long a hang-up must wait, so that the party hears the end of the last prompt.
+    pub(super) fn lead_out_ms(&self, party: Party) -> u32 {
+        let ms = self.context.app.settings().speech.lead_out_ms;
+        self.silence_left_ms(party, self.leg(party).played_at, ms)
+    }
+
+    /// What is left of `ms` from `since`. Only calls over a trunk need the silence.
+    fn silence_left_ms(&self, party: Party, since: Option<Instant>, ms: u32) -> u32 {
+        let is_pstn = self.leg(party).row.info.as_ref().is_none_or(|info| info.endpoint == PhoneType::Pstn);
+        let elapsed_ms = since.filter(|_| is_pstn).and_then(|since| since.elapsed().as_millis().try_into().ok());
+        elapsed_ms.map_or(0, |elapsed_ms| ms.saturating_sub(elapsed_ms))
     }
 
     /// Renders the prompt that the contact-centre program has loaded.

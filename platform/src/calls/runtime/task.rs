@@ -12,14 +12,14 @@ use yunling_app::ports::LiveLeg;
 use yunling_app::requests::click_spec::Side;
 use yunling_domain::conversation::centre::{LegInfo, Message};
 use yunling_domain::conversation::{
-    Addition, CallStatus, Conversation, DialOptions, Input, LegOutcome, Outcome, Output, Party,
+    Addition, CallStatus, Conversation, DialOptions, HangUpWhy, Input, LegOutcome, Outcome, Output, Party,
     Role, Timer,
 };
 use yunling_domain::event::{EventBody, KeyMeaning};
 use yunling_domain::{CallId, EndKind, IdKind, Micros, RecordingId};
 use yunling_store::attempts::AttemptLane;
 use yunling_store::attempts::{Attempt, NewAttempt};
-use yunling_switch_contract::{Command, Event, EventKind};
+use yunling_switch_contract::{PlayEnd, Command, Event, EventKind};
 
 use super::anchor::Anchor;
 use super::leg::{Leg, Place};
@@ -45,6 +45,8 @@ pub(super) enum Alarm {
     Machine(Timer),
     /// A leg tries again to get a channel.
     Channel(Party),
+    /// The silence after a leg's last prompt is over.
+    HangUp(Party, HangUpWhy),
 }
 
 pub(super) struct Task<'a> {
@@ -201,6 +203,7 @@ impl<'a> Task<'a> {
             alarm = self.timers.next() => match alarm {
                 Alarm::Machine(timer) => self.feed(self.anchor.now(), Input::Timer(timer)),
                 Alarm::Channel(party) => self.try_dial(self.anchor.now(), party).await?,
+                Alarm::HangUp(party, why) => self.hang_up(self.anchor.now(), party, why).await,
             },
             begun = self.recorder.begun() => self.recording_begun(begun).await,
             Some(mail) = self.commands.recv() => match *mail {
@@ -243,14 +246,18 @@ impl<'a> Task<'a> {
             EventKind::Ringing { .. } => leg.writer.ringing(at),
             EventKind::Answered { dialog, media } => {
                 tracing::debug!(leg = %leg.id, ?media, "media agreed");
-                leg.is_answered = true;
+                (leg.is_answered, leg.answered_at) = (true, Some(event.at));
                 leg.writer.answered(at, dialog, &self.engine, &leg.id);
             }
+            EventKind::PlayFinished { end: PlayEnd::Completed, .. } => leg.played_at = Some(event.at),
             EventKind::Ended { termination, figures } => {
                 leg.figures = *figures;
                 leg.span.record("end", termination.to_string());
                 leg.span = tracing::Span::none();
                 leg.place = Place::Over;
+                if figures.no_media {
+                    self.emit(at, Some(party), EventBody::NoMedia);
+                }
             }
             _ => {}
         }
@@ -259,6 +266,14 @@ impl<'a> Task<'a> {
         }
         if let Some(input) = map::leg_input(&event.kind) {
             self.feed(at, Input::Leg(party, input));
+        }
+    }
+
+    async fn hang_up(&mut self, at: Micros, party: Party, why: HangUpWhy) {
+        match self.leg(party).place {
+            Place::Engine => self.engine.hang_up(&self.leg(party).id, map::hang_up(why)).await,
+            Place::Here => self.fail(at, party, EndKind::Cancelled, ""),
+            Place::Over => {}
         }
     }
 
@@ -283,10 +298,9 @@ impl<'a> Task<'a> {
             }
             Output::StartRecording => self.start_recording(),
             Output::StopRecording => self.stop_recording(at).await,
-            Output::HangUp { party, why } => match self.leg(party).place {
-                Place::Engine => self.engine.hang_up(&self.leg(party).id, map::hang_up(why)).await,
-                Place::Here => self.fail(at, party, EndKind::Cancelled, ""),
-                Place::Over => {}
+            Output::HangUp { party, why } => match self.lead_out_ms(party) {
+                0 => self.hang_up(at, party, why).await,
+                ms => self.timers.arm(Alarm::HangUp(party, why), Instant::now(), ms),
             },
             Output::Arm { timer, after_ms } => {
                 self.timers.arm(Alarm::Machine(timer), Instant::now(), after_ms)

@@ -356,6 +356,7 @@ async fn app(folder: &tempfile::TempDir, limits: &Limits) -> (App, Pokes) {
             "queue_max_wait": { "notices_s": limits.notices_wait_s },
             "ring_ms": limits.ring_ms,
         },
+        "speech": { "lead_in_ms": 0, "lead_out_ms": 0 },
     });
     let settings = Settings::from_text("yunling.yaml", &settings.to_string(), folder.path());
     let settings = settings.expect("sound settings");

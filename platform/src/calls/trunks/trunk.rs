@@ -5,13 +5,14 @@ use std::time::Duration;
 
 use yunling_app::config::directory::Trunk;
 use yunling_app::config::documents::{
-    CodecName, IdentityName, RefresherName, ReliableName, SessionTimerDoc, TlsDoc, TrunkTransport,
+    CodecName, IdentityName, RefresherName, ReliableName, SessionTimerDoc, SrtpName, TlsDoc, TrunkTransport,
 };
+use yunling_app::config::settings::Calls;
 use yunling_domain::Number;
-use yunling_domain::numbers::for_trunk;
+use yunling_domain::numbers::{for_trunk, for_trunk_with_area};
 use yunling_switch_contract::{
     Codec, Credentials, IdentityHeader, Peer, Refresher, Registering, ReliableProvisionals,
-    SessionTimer, TlsTrust, Transport, TrunkPlan,
+    SessionTimer, SrtpMode, TlsTrust, Transport, TrunkPlan,
 };
 
 /// Where to send the INVITE, and how to speak there.
@@ -32,7 +33,17 @@ pub(crate) fn peer(trunk: &Trunk) -> Peer {
             IdentityName::PAssertedIdentity => IdentityHeader::PAssertedIdentity,
             IdentityName::RemotePartyId => IdentityHeader::RemotePartyId,
         },
+        domain: trunk.domain.clone(),
         from_domain: trunk.from_domain.clone(),
+        from_user: trunk.from_user.clone(),
+        user_phone: trunk.user_phone,
+        media_from: trunk.media_from.iter().map(|range| range.parts()).collect(),
+        relatch: trunk.relatch,
+        srtp: match trunk.srtp {
+            SrtpName::Off => SrtpMode::Off,
+            SrtpName::Optional => SrtpMode::Optional,
+            SrtpName::Required => SrtpMode::Required,
+        },
         trust: trunk.tls.as_ref().map_or(TlsTrust::System, trust),
         session_timer: trunk.session_timer.map_or_else(SessionTimer::default, session_timer),
         reliable: match trunk.reliable {
@@ -80,9 +91,21 @@ pub(crate) fn plan(trunk: &Trunk) -> TrunkPlan {
     }
 }
 
-/// A number in the trunk's form.
-pub(crate) fn number(number: &Number, trunk: &Trunk) -> String {
-    for_trunk(number, &trunk.number_format, trunk.home_area.as_deref())
+/// A number as the trunk dials it.
+pub(crate) fn called(number: &Number, trunk: &Trunk, settings: &Calls) -> String {
+    let home = trunk.home_area.as_deref();
+    let area = home.and_then(|_| {
+        // Sorted, so the last match is the longest prefix.
+        let mut listed = settings.mobile_areas.iter();
+        let listed = listed.rfind(|(prefix, _)| number.national().starts_with(*prefix));
+        listed.map(|(_, area)| area.as_str()).or_else(|| yunling_assets::area::code_of(number))
+    });
+    for_trunk_with_area(number, &trunk.number_format, home, area)
+}
+
+/// A caller ID as the trunk shows it. Dialling rules do not apply to it.
+pub(crate) fn caller_id(number: &Number, trunk: &Trunk) -> String {
+    for_trunk(number, &trunk.caller_format, None)
 }
 
 /// The codecs to offer, best first.

@@ -278,7 +278,7 @@ const COLUMNS: &str = "c.call_id, c.conversation_id, c.request_id, c.account, c.
     c.kind, c.from_number, c.to_number, c.trunk, c.started_at, c.ring_at, c.answered_at, \
     c.ended_at, c.duration_s, c.result, c.reason, c.cause, c.fault, c.sip_code, c.q850, \
     c.input_key, NULL AS figures, c.rule, c.leg, c.bye_type, c.hangup_reason, c.agent, c.queue, \
-    c.role";
+    c.role, c.no_media";
 
 fn number(count: u64) -> Value {
     i64::try_from(count).unwrap_or(i64::MAX).into()

@@ -35,6 +35,7 @@ pub(crate) struct Model {
     pub(crate) agent: Option<String>,
     pub(crate) queue: Option<String>,
     pub(crate) role: Option<String>,
+    pub(crate) no_media: Option<bool>,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

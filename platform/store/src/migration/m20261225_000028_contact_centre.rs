@@ -1,4 +1,5 @@
-//! Contact-centre legs, flow versions, queue visits, call-backs, voicemail and agent state.
+//! Contact-centre legs, flow versions, queue visits, call-backs, voicemail, agent state, and the
+//! flag for calls without media.
 
 use sea_orm_migration::prelude::*;
 
@@ -89,6 +90,7 @@ impl MigrationTrait for Migration {
             .await?;
         for sql in [
             "ALTER TABLE \"call\" ADD COLUMN role VARCHAR(16)",
+            "ALTER TABLE \"call\" ADD COLUMN no_media BOOLEAN",
             "ALTER TABLE batch ADD COLUMN from_pool TEXT",
             "CREATE INDEX agent_period_open ON agent_period (account, agent) WHERE ended_at IS NULL",
             "INSERT INTO flow_version (account, flow, version, doc, created_at) \

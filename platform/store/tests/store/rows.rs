@@ -140,6 +140,7 @@ pub(crate) fn ending(attempt: &Attempt) -> Ending {
             agent: None,
             queue: None,
             role: None,
+            no_media: false,
         }],
         conversation: Some(NewConversation {
             id: queued.conversation_id.clone(),

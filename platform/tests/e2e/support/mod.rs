@@ -21,6 +21,7 @@ pub(crate) mod dice;
 pub(crate) mod disk;
 pub(crate) mod ear;
 pub(crate) mod earpiece;
+pub(crate) mod gateway;
 pub(crate) mod handsets;
 pub(crate) mod hearing;
 pub(crate) mod legs;

@@ -204,6 +204,8 @@ fn generated_settings(ports: &Ports, database: &str) -> Value {
         "sip": { "listen": [format!("udp:127.0.0.1:{sip}"), format!("tcp:127.0.0.1:{sip}")] },
         "rtp": { "address": "127.0.0.1", "ports": ports.rtp() },
         "callbacks": { "allow": ["127.0.0.0/8"] },
+        // Saves a second per call. The `carriers` suite tests the defaults.
+        "speech": { "lead_in_ms": 0, "lead_out_ms": 0 },
         "resources": ["./tenant.yaml"],
         "log": { "filter": "info" },
     })

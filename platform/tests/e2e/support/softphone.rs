@@ -24,7 +24,7 @@ pub(crate) struct Softphone {
     _process: Process,
     control: Control,
     folder: TempDir,
-    _ports: Ports,
+    ports: Ports,
 }
 
 enum Control {
@@ -42,7 +42,7 @@ impl Softphone {
              ctrl_tcp_listen 127.0.0.1:{control}\n\
              audio_source aufile,tone.wav\naudio_player aubridge,none\nsnd_path heard\n\
              module_path /usr/lib/baresip/modules\n\
-             module g711.so\nmodule aufile.so\nmodule aubridge.so\nmodule sndfile.so\n\
+             module g711.so\nmodule aufile.so\nmodule aubridge.so\nmodule sndfile.so\nmodule srtp.so\n\
              module_app account.so\nmodule_app menu.so\nmodule_app ctrl_tcp.so\n",
             ports.rtp()
         );
@@ -62,7 +62,7 @@ impl Softphone {
             _process: process,
             control: Control::Baresip(stream.unwrap()),
             folder,
-            _ports: ports,
+            ports,
         }
     }
 
@@ -94,7 +94,12 @@ impl Softphone {
         let mut command = Command::new("twinkle-console");
         command.env("HOME", path).current_dir(path).stdin(input);
         let process = Process::spawn("twinkle", &mut command, &path.join("output"));
-        Self { _process: process, control: Control::Twinkle(control), folder, _ports: ports }
+        Self { _process: process, control: Control::Twinkle(control), folder, ports }
+    }
+
+    /// Its SIP port.
+    pub(crate) fn port(&self) -> u16 {
+        self.ports.named(0)
     }
 
     /// Enters one of the program's own commands.

@@ -22,7 +22,7 @@ use yunling_switch_contract::{
 use super::registry::{HangUpLatch, Inbox, LegCommand, LegEnds, Letter};
 use super::report::Report;
 use super::{Core, Following, figures};
-use crate::media::{Agreed, MediaLeg, Phase};
+use crate::media::{Agreed, Latching, MediaLeg, Phase};
 use crate::sdp::Agreement;
 use crate::sip::call::{Call, Hop, Output, Purpose, Sending};
 use crate::sip::stack::{Lost, Reached, Target, Unreachable};
@@ -52,6 +52,7 @@ async fn supervise(core: Arc<Core>, setup: Setup, ends: LegEnds, report: Report)
         dialled_at: Instant::now(),
         replied: false,
         peer: None,
+        latching: Latching::default(),
         flow: None,
         followed: None,
         phone: None,
@@ -83,6 +84,7 @@ struct Leg {
     replied: bool,
     /// The trunk of an outbound call.
     peer: Option<Box<Peer>>,
+    latching: Latching,
     /// The connection that a trunk's INVITE came over.
     flow: Option<Target>,
     followed: Option<Following>,
@@ -248,6 +250,7 @@ impl Leg {
                     self.is_reconnecting = false;
                     outputs.push_front(Output::Changed(agreement));
                 }
+                Output::Redirected(target) => (self.trunk, self.lost) = (Some(target), None),
                 Output::Transfer(target) => outputs.extend(self.on_transfer(target)),
                 Output::Trying => {
                     self.on_reply();
@@ -330,6 +333,9 @@ impl Leg {
         let Sending { bytes, hop, purpose } = sending;
         let hop = self.route(hop);
         let courier = &self.core.courier;
+        if let Some(second) = self.call.as_ref().and_then(|call| call.second_hop(&hop)) {
+            courier.send_unawaited(bytes.clone(), second).await;
+        }
         if purpose == Purpose::Reply {
             // Nothing hangs on it, and an answer is told behind its ACK: it must not wait.
             courier.send_unawaited(bytes, hop).await;
@@ -374,6 +380,9 @@ impl Leg {
             send: agreement.send,
             receive: agreement.receive,
             allowed,
+            dynamic_type: agreement.dynamic_type,
+            latching: self.latching.clone(),
+            srtp: agreement.srtp,
         });
     }
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use yunling_switch_contract::{
+use yunling_switch_contract::{Transport, 
     Codec, DialPhone, DialogOrigin, EventKind, HangUpWhy, LegId, PhoneId, TerminationKind,
 };
 
@@ -86,10 +86,15 @@ impl Phone {
         if self.core.stack.is_linked(&self.flow) {
             return Some(self.flow);
         }
-        let place = |flow: Target| (flow.transport, flow.address.ip());
+        // A phone that is registered over UDP sends a large INVITE over TCP (RFC 3261 §18.1.1).
+        let is_usable = |flow: Target| {
+            flow.address.ip() == self.flow.address.ip()
+                && (flow.transport == self.flow.transport
+                    || (flow.transport, self.flow.transport) == (Transport::Udp, Transport::Tcp))
+        };
         let is_same = |contact: &Contact| match &self.web {
             Some(web) => contact.page == web.dial.page,
-            None => contact.page.is_none() && place(contact.flow) == place(self.flow),
+            None => contact.page.is_none() && is_usable(contact.flow),
         };
         self.core.registrar.find(&self.id, is_same).map(|contact| contact.flow)
     }

@@ -5,14 +5,16 @@ use std::pin::pin;
 use std::sync::Arc;
 use std::time::Instant;
 
+use ipnet::IpNet;
 use yunling_switch_contract::{
-    Accept, Dial, DialPhone, HangUpWhy, Source, Termination, TerminationKind,
+    Accept, Dial, DialPhone, HangUpWhy, Peer, Source, Termination, TerminationKind,
 };
 
 use super::{Leg, Phone};
 use crate::engine::figures;
 use crate::engine::inbound::Pending;
 use crate::engine::registry::{HangUpLatch, Registry};
+use crate::media::Latching;
 use crate::sdp::Session;
 use crate::sip::authorizer::Authorizer;
 use crate::sip::call::Call;
@@ -61,7 +63,9 @@ impl Leg {
         let credentials = peer.and_then(|peer| peer.credentials.clone());
         let servers = [back.address.ip().to_canonical()].into();
         let authorizer = Authorizer::new(credentials, servers, ids.cnonce.clone());
-        let session = Session::new(ids.session_id(), local, accept.codecs);
+        let session = Session::new(ids.session_id(), local, accept.codecs)
+            .with_srtp(peer.map(|peer| peer.srtp).unwrap_or_default());
+        self.latching = peer.map(latching).unwrap_or_default();
         let ours = Invite::inbound(ids, &dialog, peer, core.stack.party_for(&back));
         let mut out = Vec::new();
         let call = self.call.insert(Call::new(ours, trunk, authorizer, session, core.timers));
@@ -111,7 +115,8 @@ impl Leg {
         self.dialled_at = Instant::now();
         let credentials = dial.peer.credentials.clone();
         let authorizer = Authorizer::new(credentials, servers, invite.ids.cnonce.clone());
-        let session = Session::new(invite.ids.session_id(), local, dial.codecs.clone());
+        let session = Session::new(invite.ids.session_id(), local, dial.codecs.clone()).with_srtp(dial.peer.srtp);
+        self.latching = latching(&dial.peer);
         let mut out = Vec::new();
         self.call = Some(Call::start(
             invite,
@@ -149,4 +154,9 @@ impl Leg {
             figures::first_reply(self.dialled_at.elapsed());
         }
     }
+}
+
+fn latching(peer: &Peer) -> Latching {
+    let ranges = peer.media_from.iter().filter_map(|(ip, prefix)| IpNet::new(*ip, *prefix).ok());
+    Latching { ranges: ranges.collect(), relatch: peer.relatch }
 }

@@ -36,7 +36,7 @@ impl EventSink for Counter {
 }
 
 /// What was agreed on with the peer that sends anything.
-pub(super) fn agreed() -> Agreed {
+pub(in crate::media) fn agreed() -> Agreed {
     Agreed {
         phase: Phase::Answered,
         remote: "192.0.2.1:4000".parse().unwrap(),
@@ -48,6 +48,9 @@ pub(super) fn agreed() -> Agreed {
         send: true,
         receive: true,
         allowed: vec!["192.0.2.1".parse().unwrap()],
+dynamic_type: None,
+latching: Default::default(),
+srtp: None,
     }
 }
 

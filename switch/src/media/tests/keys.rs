@@ -84,16 +84,23 @@ fn in_band_keys_are_heard_while_awaited() {
 }
 
 #[test]
-fn tones_do_not_count_where_telephone_events_were_negotiated() {
+fn tones_count_once_where_telephone_events_were_negotiated() {
     let rig = Rig::new(1);
     let leg = rig.open("negotiated");
     let mut peer = Peer::new(leg.local());
     leg.connect(Agreed { telephone_event: Some(EVENT_TYPE), ..peer.agreed() });
     leg.await_keys(true);
     peer.receive();
-    send_audio(&mut peer, &tones(770.0, 1336.0, 100));
-    peer.press(EVENT_TYPE, 2);
-    expect_key(&rig, '2', KeySource::TelephoneEvent);
+    let tone = |low, high| [&tones(low, high, 100)[..], &[0xD5; 480]].concat();
+    // A tone alone, a tone before its event, and a tone after its event.
+    send_audio(&mut peer, &tone(697.0, 1209.0));
+    send_audio(&mut peer, &tone(770.0, 1336.0));
+    peer.press(EVENT_TYPE, 5);
+    peer.press(EVENT_TYPE, 9);
+    send_audio(&mut peer, &tone(852.0, 1477.0));
+    expect_key(&rig, '1', KeySource::InBand);
+    expect_key(&rig, '5', KeySource::InBand);
+    expect_key(&rig, '9', KeySource::TelephoneEvent);
     settle(&peer);
     assert!(rig.is_quiet());
 }

@@ -3,7 +3,7 @@
 mod bridges;
 mod early;
 mod ends;
-mod hostile;
+pub(super) mod hostile;
 mod keys;
 mod latching;
 mod plays;

@@ -33,7 +33,7 @@ use yunling_switch_contract::{HangUpWhy, Termination, TerminationKind};
 use super::authorizer::Authorizer;
 use super::dialog::Dialog;
 use super::fields::session_expires::delta_seconds;
-use super::fields::{Reason, options};
+use super::fields::{Reason, UriParts, options};
 use super::invite::Invite;
 use super::stack::{Message, Method, Start, Target};
 use super::timers::Timers;
@@ -77,6 +77,8 @@ pub(crate) struct Call {
     transfer: Option<established::transfer::Transfer>,
     stage: Stage,
     reported: bool,
+    /// The peer's Contact or route may not lead to it, so requests go to the trunk as well.
+    doubts_route: bool,
 }
 
 /// The ACK of an answer that is being stored.
@@ -173,6 +175,7 @@ impl Call {
             errands: Errands::default(),
             stage: Stage::Over,
             reported: false,
+            doubts_route: false,
             received: None,
             transfer: None,
         }
@@ -186,6 +189,15 @@ impl Call {
     /// Whether a request is in the established dialog.
     pub(crate) fn owns(&self, request: &Message) -> bool {
         self.dialog().is_some_and(|dialog| dialog.owns(request))
+    }
+
+    /// Where a copy of a request to `hop` must go, if anywhere.
+    pub(crate) fn second_hop(&self, hop: &Hop) -> Option<Hop> {
+        let Hop::Uri { uri, usual, otherwise } = hop else { return None };
+        let uri = UriParts::parse(uri).filter(|_| self.doubts_route)?;
+        let is_trunk = uri.host.parse() == Ok(otherwise.address.ip())
+            && uri.port.unwrap_or(usual.usual_port()) == otherwise.address.port();
+        (!is_trunk).then_some(Hop::Known(*otherwise))
     }
 
     /// The answer to our INVITE or BYE would come over the connection that it left by.

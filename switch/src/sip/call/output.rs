@@ -52,6 +52,8 @@ pub(crate) struct Sending {
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Output {
     Send(Sending),
+    /// The INVITE now goes to another address of the trunk.
+    Redirected(Target),
     /// The first 1xx, and it is not an 18x.
     Trying,
     /// An 18x.

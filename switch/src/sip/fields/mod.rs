@@ -1,6 +1,7 @@
 //! Parsers of header values, borrowing from the message; tolerant of what carriers really send.
 
 pub(crate) mod dtmf;
+pub(crate) mod multipart;
 pub(crate) mod name_addr;
 pub(crate) mod options;
 pub(crate) mod params;

@@ -112,6 +112,7 @@ pub(crate) struct Message {
     cseq_method: Method,
     headers: Headers,
     body: Vec<u8>,
+    sdp: Option<Box<str>>,
     /// The method and URI of a request as they came, for [`Message::written`].
     request: Option<(sip::Method, sip::Uri)>,
     /// How it arrived.
@@ -139,7 +140,7 @@ impl Message {
             }
         };
         let mut message =
-            Self { start, cseq: 0, cseq_method: Method::Other, headers, body, request, path: None };
+            Self { start, cseq: 0, cseq_method: Method::Other, headers, body, sdp: None, request, path: None };
         let headers = message.headers.iter().map(|header| (header.name(), header.value()));
         if let Some(what) = limits::excess(headers, message.body.len()) {
             return Err(Flaw::TooMuch(what));
@@ -155,6 +156,9 @@ impl Message {
         message.required("From", NameAddr::parse)?;
         message.required("To", NameAddr::parse)?;
         message.required("Via", Via::parse)?;
+        // Some gateways write the session's name in a legacy encoding.
+        message.sdp = fields::multipart::sdp(message.header("Content-Type"), &message.body)
+            .map(|sdp| String::from_utf8_lossy(sdp).into());
         match message.start {
             Start::Request(start) if start != method => Err(Flaw::OtherMethod),
             Start::Request(_) | Start::Response { .. } => Ok(message),
@@ -289,16 +293,9 @@ impl Message {
         &self.body
     }
 
-    /// The body, if it is a session description.
+    /// The session description in the body.
     pub(crate) fn sdp(&self) -> Option<&str> {
-        if self.body.is_empty() {
-            return None;
-        }
-        let is_sdp = self.header("Content-Type").is_none_or(|value| {
-            let media_type = value.split(';').next().unwrap_or_default().trim();
-            media_type.eq_ignore_ascii_case("application/sdp")
-        });
-        is_sdp.then(|| std::str::from_utf8(&self.body).ok())?
+        self.sdp.as_deref()
     }
 }
 

@@ -96,6 +96,7 @@ fn line(kind: &EventKind) -> String {
         EventKind::TransferRequested { target, replaces } => {
             format!("Transfer {target} {replaces:?}")
         }
+        EventKind::EarlyAudioStopped => "EarlySilence".into(),
         EventKind::EarlyAudio => "EarlyAudio".into(),
         EventKind::MediaLost { .. } => "MediaLost".into(),
         EventKind::Recorded { recording, failure, .. } => {

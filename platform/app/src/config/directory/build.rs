@@ -8,7 +8,7 @@ use super::{
 };
 use crate::config::documents::{
     AccountDoc, AccountStatus, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, CodecName,
-    IdentityName, Limits, MediaDoc, ReliableName, ResourceKind, Role, RouteDoc, SecretName,
+    IdentityName, Limits, MediaDoc, ReliableName, ResourceKind, Role, RouteDoc, SecretName, SrtpName,
     TrunkDoc, UserDoc,
 };
 use crate::config::stored::{StoredDoc, StoredSecret, seal_place};
@@ -307,6 +307,10 @@ fn trunk(stored: &StoredDoc, keyring: &Keyring) -> Option<Trunk> {
             max_calls: doc.max_calls.map(|limit| limit.get()),
             max_cps: doc.max_cps.map(|limit| limit.get()),
         },
+        caller_format: doc.caller_format.unwrap_or(match doc.number_format {
+            Some(NumberFormat::E164) => NumberFormat::E164,
+            _ => NumberFormat::National,
+        }),
         number_format: doc.number_format.unwrap_or(NumberFormat::National),
         home_area: doc.home_area.as_ref().map(ToString::to_string),
         login: login
@@ -316,6 +320,12 @@ fn trunk(stored: &StoredDoc, keyring: &Keyring) -> Option<Trunk> {
         probe_s: Some(doc.probe_s.map_or(USUAL_PROBE_S, |probe| probe.get())).filter(|s| *s > 0),
         tls: doc.tls,
         accept_from: doc.accept_from.iter().flatten().map(|range| range.0).collect(),
+        domain: doc.domain.as_ref().map(ToString::to_string),
+        from_user: doc.from_user.as_ref().map(ToString::to_string),
+        user_phone: doc.user_phone.unwrap_or(false),
+        media_from: doc.media_from.iter().flatten().map(|range| range.0).collect(),
+        relatch: doc.relatch.unwrap_or(false),
+        srtp: doc.srtp.unwrap_or(SrtpName::Off),
         from_domain: doc.from_domain.as_ref().map(ToString::to_string),
         session_timer: doc.session_timer,
         reliable: doc.reliable.unwrap_or(ReliableName::Supported),

@@ -1,6 +1,6 @@
 use super::{AgentPhones, AllowedAddresses};
 use crate::config::documents::{
-    CodecName, IdentityName, ReliableName, Role, SessionTimerDoc, TlsDoc, TrunkTransport,
+    CodecName, IdentityName, ReliableName, Role, SessionTimerDoc, SrtpName, TlsDoc, TrunkTransport,
 };
 use crate::config::scope::Scope;
 use crate::config::settings::Cidr;
@@ -169,6 +169,8 @@ pub struct Trunk {
     pub limits: Limits,
     /// How it wants numbers.
     pub number_format: NumberFormat,
+    /// The form of the caller ID.
+    pub caller_format: NumberFormat,
     /// The area code outside of which mobiles get a 0.
     pub home_area: Option<String>,
     /// What to answer its challenges with.
@@ -179,6 +181,18 @@ pub struct Trunk {
     pub probe_s: Option<u32>,
     /// Whose certificates are believed, over TLS; absent: those that the system trusts.
     pub tls: Option<TlsDoc>,
+    /// The SIP domain of requests; absent: `host`.
+    pub domain: Option<String>,
+    /// The From user; absent: the caller ID.
+    pub from_user: Option<String>,
+    /// Whether URIs carry `;user=phone`.
+    pub user_phone: bool,
+    /// Further sources of media.
+    pub media_from: Vec<Cidr>,
+    /// Whether media follows a source that changes.
+    pub relatch: bool,
+    /// Whether media is encrypted.
+    pub srtp: SrtpName,
     /// The domain of From; absent: our own address.
     pub from_domain: Option<String>,
     /// Session timers; absent: the usual ones.

@@ -21,6 +21,9 @@ document! {
         pub max_cps: Option<Positive>,
         /// How it wants numbers; absent: plain national.
         pub number_format: Option<NumberFormat>,
+        /// The form of the caller ID, with the values of `number_format`. Default: `e164` if
+        /// `number_format` is, otherwise `national`.
+        pub caller_format: Option<NumberFormat>,
         /// The area code (`010`) outside of which mobiles are dialled with a 0 in front.
         pub home_area: Option<Parsed<AreaCode>>,
         /// The digest user that answers its challenges.
@@ -45,8 +48,21 @@ document! {
         /// Whose certificates are believed; only for `transport=tls`. Absent: those that the system
         /// trusts.
         pub tls: Option<TlsDoc>,
-        /// The domain of From and of the identity header; absent: our own address.
+        /// The SIP domain in the Request-URI, To and the registration, as IMS lines need it. It is
+        /// never resolved: messages go to `uri`.
+        pub domain: Option<Parsed<FromDomain>>,
+        /// The domain of From and of the identity header. Default: `domain`, otherwise our address.
         pub from_domain: Option<Parsed<FromDomain>>,
+        /// The From user, in place of the caller ID. The identity header keeps the caller ID.
+        pub from_user: Option<Parsed<RegisterUser>>,
+        /// Adds `;user=phone` to the Request-URI, To, From and the identity header. Default: false.
+        pub user_phone: Option<bool>,
+        /// Addresses or CIDR ranges that may send media, besides those of the SDP and the trunk.
+        pub media_from: Option<Vec<Parsed<Cidr>>>,
+        /// Follows media whose source changes without a re-INVITE, as behind NAT. Default: false.
+        pub relatch: Option<bool>,
+        /// SRTP with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off.
+        pub srtp: Option<SrtpName>,
         /// Session timers (RFC 4028); absent: half an hour, refreshed as the peer likes.
         pub session_timer: Option<SessionTimerDoc>,
         /// Whether provisional responses are acknowledged (RFC 3262); absent: where the peer asks for it.
@@ -119,6 +135,18 @@ document! {
         /// Offered: the peer may ask for it.
         Supported,
         /// Demanded of the peer.
+        Required,
+    }
+}
+
+document! {
+    /// Whether media is encrypted.
+    pub enum SrtpName {
+        /// Plain RTP.
+        Off,
+        /// Offered, and used if the carrier sends a key.
+        Optional,
+        /// Calls without a key fail.
         Required,
     }
 }

@@ -1,4 +1,7 @@
+use crate::config::documents::AreaCode;
+use crate::config::yaml::Parsed;
 use serde::Deserialize;
+use std::collections::BTreeMap;
 use yunling_domain::campaign::TimeOfDay;
 
 /// `calls:` — timers and limits of calls (RESOLUTIONS.md, "Voice surface" and "Why a leg failed").
@@ -37,6 +40,8 @@ pub struct Calls {
     pub drain_s: u32,
     /// Whether this node runs the contact centre. In a cluster, exactly one node may.
     pub contact_centre: bool,
+    /// Area codes by mobile prefix, for trunks with `home_area`. They override the built-in table.
+    pub mobile_areas: BTreeMap<String, Parsed<AreaCode>>,
 }
 
 impl Default for Calls {
@@ -57,6 +62,7 @@ impl Default for Calls {
             batch_hours: None,
             drain_s: 30,
             contact_centre: true,
+            mobile_areas: BTreeMap::new(),
         }
     }
 }

@@ -146,6 +146,8 @@ impl Settings {
             ("calls", "drain_s", self.calls.drain_s.into(), 0, 3_600),
             ("speech", "gap_ms", self.speech.gap_ms.into(), 0, 5_000),
             ("speech", "replay_gap_ms", self.speech.replay_gap_ms.into(), 0, 10_000),
+            ("speech", "lead_in_ms", self.speech.lead_in_ms.into(), 0, 5_000),
+            ("speech", "lead_out_ms", self.speech.lead_out_ms.into(), 0, 5_000),
             ("speech", "media_cache_mib", self.speech.media_cache_mib.into(), 1, 1 << 20),
             ("media", "max_upload_mib", self.media.max_upload_mib.into(), 1, 1_024),
             ("media", "max_length_s", self.media.max_length_s.into(), 1, 3_600),

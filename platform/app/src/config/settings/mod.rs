@@ -272,6 +272,10 @@ pub struct Speech {
     pub gap_ms: u32,
     /// The pause between two plays of a notice without keys, milliseconds.
     pub replay_gap_ms: u32,
+    /// Silence between an answer and the first prompt, while the speech path opens, milliseconds.
+    pub lead_in_ms: u32,
+    /// Silence between the last prompt and our BYE, while the handset catches up, milliseconds.
+    pub lead_out_ms: u32,
     /// How much decoded media of the tenants' libraries is kept in memory, mebibytes.
     pub media_cache_mib: u32,
 }
@@ -283,6 +287,8 @@ impl Default for Speech {
             yao_for_one: false,
             gap_ms: 150,
             replay_gap_ms: 1_000,
+            lead_in_ms: 500,
+            lead_out_ms: 500,
             media_cache_mib: 256,
         }
     }

@@ -93,6 +93,8 @@ pub struct LegRecord {
     pub termination: Option<Termination>,
     /// Media measurements.
     pub figures: Option<serde_json::Value>,
+    /// It was answered, but no media arrived.
+    pub no_media: bool,
     /// The rule of the gate that decided.
     pub rule: Option<String>,
     /// Present on contact-centre legs.
@@ -120,6 +122,7 @@ impl LegRecord {
             hangup_reason: EndKind::Refused.name(),
             termination: None,
             figures: None,
+            no_media: false,
             rule: row.rule.clone(),
             info: row.info.clone(),
         }

@@ -188,6 +188,7 @@ fn cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
         q850: termination.and_then(|termination| termination.q850),
         input_key: None,
         figures: leg.figures.clone(),
+        no_media: leg.no_media,
         rule: leg.rule.clone(),
         leg: leg.party.0,
         bye_type: None,

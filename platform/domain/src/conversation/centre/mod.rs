@@ -140,6 +140,9 @@ impl Centre {
                 }
             }
             Event::Leg(party, LegEvent::EarlyAudio) => self.early_audio = Some(party),
+            Event::Leg(party, LegEvent::EarlyAudioStopped) => {
+                self.early_audio.take_if(|flowing| *flowing == party);
+            }
             Event::Leg(party, LegEvent::MediaLost { .. })
                 if self.customer == Some(party) && !matches!(self.stage, Stage::Connected) =>
             {

@@ -119,6 +119,12 @@ impl Calling {
                 core.pass_early_audio(self.party, self.host);
                 Called::Pending
             }
+            (Stage::Dialling { flows: flows @ true }, LegEvent::EarlyAudioStopped) => {
+                *flows = false;
+                core.unbridge();
+                self.on_silence(core);
+                Called::Pending
+            }
             (Stage::Dialling { .. }, LegEvent::Answered) => {
                 if self.record != Record::Off {
                     core.record();
@@ -155,7 +161,7 @@ impl Calling {
         }
     }
 
-    /// The promised audio has not come.
+    /// Early media has not come, or has stopped.
     pub(super) fn on_silence(&mut self, core: &mut Core) {
         if matches!(self.stage, Stage::Dialling { flows: false }) {
             core.play(self.host, Segment::RingbackTone);

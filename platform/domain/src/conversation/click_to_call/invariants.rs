@@ -307,6 +307,7 @@ fn leg_inputs() -> impl Strategy<Value = LegInput> {
         1 => prop::sample::select(vec![LegInput::Waits, LegInput::Sent, LegInput::Trying]),
         3 => any::<bool>().prop_map(|early_media| LegInput::Ringing { code: 180, early_media }),
         2 => Just(LegInput::EarlyAudio),
+        1 => Just(LegInput::EarlyAudioStopped),
         6 => Just(LegInput::Answered),
         6 => (1..6_u32).prop_map(|play| LegInput::PlayFinished { play, end: PlayEnd::Completed }),
         2 => terminations().prop_map(LegInput::Ended),

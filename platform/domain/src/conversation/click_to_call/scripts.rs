@@ -80,6 +80,16 @@ fn scripts() -> Vec<Script> {
              4100 caller ended local_bye -> caller completed completed, finished 2 callee",
         ),
         script(
+            "our ringback fills the gaps of early media",
+            plain(),
+            "0 talk-to-callee
+             1000 callee ringing 183 media -> disarm no_reply callee, callee ringing, arm early_audio callee 1000
+             1100 callee audio -> disarm early_audio callee, callee heard by caller
+             3000 callee ringing 180 ->
+             3800 callee audio stopped -> apart, play caller 1 ringback_tone
+             9000 callee audio -> stop caller 1, callee heard by caller",
+        ),
+        script(
             "the network has said why: no tone on top",
             plain(),
             "0 talk-to-callee
@@ -341,6 +351,7 @@ fn read_leg(words: &[&str]) -> LegInput {
         }
         ["routed", trunks] => LegInput::Routed { trunks: trunks.parse().unwrap() },
         ["lost"] => LegInput::MediaLost { silent_ms: 30_000 },
+        ["audio", "stopped"] => LegInput::EarlyAudioStopped,
         ["audio"] => LegInput::EarlyAudio,
         ["answered"] => LegInput::Answered,
         ["played", play] => {

@@ -70,7 +70,8 @@ impl Notice {
             LegEvent::MediaLost { .. }
             | LegEvent::Mark(_)
             | LegEvent::Rings { .. }
-            | LegEvent::EarlyAudio => {}
+            | LegEvent::EarlyAudio
+            | LegEvent::EarlyAudioStopped => {}
         }
     }
 

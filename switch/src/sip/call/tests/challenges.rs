@@ -121,3 +121,31 @@ fn a_challenge_that_leads_nowhere_is_told_as_the_trunks_doing() {
         assert_eq!(line.ended()[0].sip_code, Some(401));
     }
 }
+
+#[test]
+fn a_redirect_is_followed_only_within_the_trunk_and_for_the_same_number() {
+    let redirect = |line: &mut Line, contact: &str| {
+        let response = line.response("INVITE", 302, "", "").unwrap();
+        line.receive(&response.replace("<sip:b@10.0.0.1>", contact));
+    };
+    for (contact, has_rung, followed) in [
+        ("<sip:1@10.0.0.1:5070>", false, Some("sip:1@10.0.0.1:5070")),
+        ("<sip:1@10.6.6.6>, <sip:1@10.0.0.2;user=phone>;q=0.5", false, Some("sip:1@10.0.0.2:5060")),
+        ("<sip:1@10.0.0.1:5070>", true, None),
+        ("<sip:9@10.0.0.1:5070>", false, None),
+        ("<sip:1@10.6.6.6>", false, None),
+        ("<sip:1@elsewhere.example>", false, None),
+        ("<sip:1@10.0.0.1:5070;transport=tcp>", false, None),
+        ("<sip:1@10.0.0.1>", false, None),
+    ] {
+        let mut line = Line::dial(Transport::Udp);
+        line.respond("INVITE", if has_rung { 180 } else { 100 }, "", "");
+        redirect(&mut line, contact);
+        let invites = line.sent("INVITE ");
+        assert_eq!(invites.get(1).and_then(|invite| invite.split(' ').nth(1)), followed, "{contact}");
+        assert_eq!(line.ended().len(), usize::from(followed.is_none()), "{contact}");
+    }
+    let mut line = Line::dial(Transport::Udp);
+    (5070..5074).for_each(|port| redirect(&mut line, &format!("<sip:1@10.0.0.1:{port}>")));
+    assert_eq!((line.count("INVITE "), line.ended()[0].sip_code), (4, Some(302)));
+}

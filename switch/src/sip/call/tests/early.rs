@@ -146,12 +146,18 @@ fn an_answer_in_a_reliable_response_is_the_answer() {
         })
     };
     assert_eq!(agreed(&line), Some(4_000));
-    // What the 200 says beside it is no answer any more (RFC 3261 §13.2.1) ...
+    // A repetition in the 200 does not undo an UPDATE.
+    let mut line = Line::dial(Transport::Udp);
+    line.ring("b", 1, "", SDP);
+    line.ask("UPDATE", 1, "Content-Type: application/sdp\r\n", &other);
+    line.respond("INVITE", 200, "", SDP);
+    assert_eq!(agreed(&line), Some(4_002));
+    // A new description in the 200 is the only one that can work.
     let mut line = Line::dial(Transport::Udp);
     line.ring("b", 1, "", SDP);
     line.respond("INVITE", 200, "", &other);
-    assert_eq!(agreed(&line), Some(4_000));
-    // ... but it is, behind one that was only a preview, or another branch's.
+    assert_eq!(agreed(&line), Some(4_002));
+    // The same after a preview, or another branch's answer.
     let mut line = Line::dial(Transport::Udp);
     line.respond("INVITE", 183, "", SDP);
     line.ring("c", 1, "", SDP);
@@ -249,15 +255,15 @@ fn the_branch_that_described_its_media_last_is_heard_until_one_answers() {
 }
 
 #[test]
-fn what_a_reliable_response_settled_no_later_one_changes_but_an_update_does() {
+fn a_later_response_or_an_update_moves_the_media_of_a_reliable_one() {
     let mut line = Line::dial(Transport::Udp);
     line.ring_from("b", Some(1), 4000);
     line.respond("PRACK", 200, "", "");
     line.ring_from("b", None, 5000);
-    assert_eq!(line.heard(), [4000]);
+    assert_eq!(line.heard(), [4000, 5000]);
     let sdp = SDP.replace("4000", "6000");
     line.ask("UPDATE", 1, "Content-Type: application/sdp\r\n", &sdp);
-    assert_eq!(line.heard(), [4000, 6000]);
+    assert_eq!(line.heard(), [4000, 5000, 6000]);
 }
 
 #[test]

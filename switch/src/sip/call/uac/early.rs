@@ -3,7 +3,7 @@
 
 use std::time::Instant;
 
-use crate::sdp::{Agreement, take_answer};
+use crate::sdp::{Agreement, Session, take_answer};
 use crate::sip::authorizer::Tries;
 use crate::sip::call::{Call, Message, Output, PeerSide, Purpose, Sending, Stage};
 use crate::sip::dialog::Dialog;
@@ -25,6 +25,8 @@ pub(in crate::sip::call) struct Early {
     /// A reliable response had the answer to our offer: no later response can have another
     /// (RFC 3261 §13.2.1), and either side may make the next offer.
     pub is_settled: bool,
+    /// The SDP of its last response.
+    described: String,
     prack: Option<Prack>,
 }
 
@@ -51,9 +53,19 @@ pub(in crate::sip::call) enum Provisional {
 }
 
 impl Early {
+    /// RFC 3261 §13.2.1 allows one answer, but carriers move the media in a later response, and
+    /// only the newest description works. A mere repetition must not undo an UPDATE.
+    pub(in crate::sip::call) fn take_description(&mut self, response: &Message, session: &Session) {
+        if let Some(sdp) = response.sdp().filter(|sdp| *sdp != self.described)
+            && let Ok(agreement) = take_answer(sdp, session)
+        {
+            (self.agreement, self.described) = (Some(agreement), sdp.to_owned());
+        }
+    }
+
     fn new(dialog: Dialog) -> Self {
         let peer = PeerSide::default();
-        Self { dialog, peer, agreement: None, is_settled: false, prack: None }
+        Self { dialog, peer, agreement: None, is_settled: false, described: String::new(), prack: None }
     }
 
     pub(in crate::sip::call) fn deadline(&self) -> Option<Instant> {
@@ -130,12 +142,8 @@ impl Call {
         }
         early.dialog.refresh_target(response);
         early.peer.learn(response);
-        if let Some(sdp) = response.sdp().filter(|_| !early.is_settled)
-            && let Ok(agreement) = take_answer(sdp, &self.session)
-        {
-            early.agreement = Some(agreement);
-            early.is_settled = rseq.is_some();
-        }
+        early.take_description(response, &self.session);
+        early.is_settled |= rseq.is_some() && response.sdp().is_some() && early.agreement.is_some();
         if let Some(rseq) = rseq {
             let rack = format!("{rseq} {} {}", response.cseq(), Method::Invite.as_str());
             self.send_prack(early, (rseq, rack), Tries::default(), now, out);

@@ -44,6 +44,9 @@ pub(in crate::sip::call) struct Attempts {
     /// The CSeq of the last INVITE that went over a second connection.
     sent_anew: u32,
     reply: Reply,
+    pub(super) redirects: u8,
+    /// An 18x came.
+    pub(super) has_rung: bool,
 }
 
 /// What has come so far.
@@ -170,7 +173,8 @@ impl Call {
             let to_tag = response.tag_of_to().unwrap_or_default();
             let sent = self.acks.iter().find(|ack| ack.is_for(response.cseq(), to_tag));
             if let Some(ack) = sent {
-                // A repetition: our ACK was lost.
+                // A repetition: our ACK was lost, or went to the wrong place.
+                self.doubts_route |= status < 300 && self.held.is_none();
                 self.send(ack.bytes.clone(), ack.hop.clone(), Purpose::Reply, out);
                 self.held = None;
                 return;
@@ -203,6 +207,7 @@ impl Call {
     ) {
         let first = inviting.is_unanswered();
         inviting.attempts.reply = Reply::Something;
+        inviting.attempts.has_rung |= (180..190).contains(&status);
         inviting.invite.provisional(&self.timers);
         let has_tag = status > 100 && response.tag_of_to().is_some();
         if has_tag
@@ -222,7 +227,6 @@ impl Call {
                 if !self.reported {
                     out.push(Output::Ringing { code: status, early_media: early.is_some() });
                 }
-                // What a reliable response has settled no later one changes.
                 let of_branch =
                     response.tag_of_to().and_then(|tag| inviting.branches.agreement_of(tag));
                 let heard = early.and(of_branch).or(early);
@@ -249,6 +253,7 @@ impl Call {
         if let Some(early) = &mut early {
             dialog.continue_from(&early.dialog);
             self.leave_prack(early);
+            early.take_description(response, &self.session);
         }
         let hop = dialog.hop();
         let ack = dialog.ack(response.cseq(), &inviting.authorization);
@@ -302,6 +307,14 @@ impl Call {
         }
         let Inviting { cseq, mut attempts, .. } = inviting;
         attempts.reply = Reply::Something;
+        if let Some(target) = self.redirect_target(&attempts, response, status) {
+            self.trunk = target;
+            self.invite.redirect(target.address);
+            out.push(Output::Redirected(target));
+            // The other server may send its own challenge.
+            (attempts.redirects, attempts.tries) = (attempts.redirects + 1, Tries::default());
+            return self.send_invite(cseq + 1, attempts, now, out);
+        }
         let why = match self.take_demand(&mut attempts, response, status) {
             Ok(()) => return self.send_invite(cseq + 1, attempts, now, out),
             Err(why) => why,

@@ -2,3 +2,4 @@
 
 mod early;
 pub(super) mod inviting;
+mod redirect;

@@ -12,6 +12,7 @@ use crate::sip::call::established::session_timer::{self, Answer};
 use crate::sip::call::{AwaitedAck, Call, Output, PeerSide, Stage};
 use crate::sip::compose::Composer;
 use crate::sip::dialog::Dialog;
+use crate::sip::fields::UriParts;
 use crate::sip::fields::options;
 use crate::sip::fields::reason::of_hang_up;
 use crate::sip::stack::{Message, Method, Target};
@@ -60,10 +61,14 @@ impl Ringing {
 impl Call {
     /// Makes a new call the inbound call of `server`, which may be cancelled already.
     pub(crate) fn accept(&mut self, mut server: InviteServer, now: Instant, out: &mut Vec<Output>) {
-        if let Err(status) = screen(server.request(), self.invite.session_timer) {
+        if let Err(status) = screen(server.request(), self.invite.session_timer, self.session.srtp_mode()) {
             server.refuse(&status, Termination::new(TerminationKind::Rejected), now, out);
         }
         self.received = Some(server.finished());
+        // Without a proxy in between, a Contact elsewhere suggests NAT.
+        let contact = server.request().contact().and_then(UriParts::parse);
+        self.doubts_route = server.request().header("Record-Route").is_none()
+            && contact.is_some_and(|contact| contact.host.parse() != Ok(self.trunk.address.ip()));
         let agreed = server.request().sdp().map(|offer| take_offer(offer, &mut self.session));
         let dialog = Dialog::inbound(server.dialog(), &self.invite, self.trunk);
         let mut ringing = Box::new(Ringing {

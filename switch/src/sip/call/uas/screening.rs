@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::time::Instant;
 
-use yunling_switch_contract::{Codec, Incoming, IncomingId, SessionTimer, Source};
+use yunling_switch_contract::{Codec, Incoming, IncomingId, SessionTimer, Source, SrtpMode};
 
 use super::transaction::InviteServer;
 use crate::sdp::{Session, Unusable, take_offer};
@@ -45,7 +45,7 @@ impl From<Unusable> for Status {
 }
 
 /// Refuses an INVITE that no leg could take, before the platform sees it.
-pub(crate) fn screen(invite: &Message, timer: SessionTimer) -> Result<(), Status> {
+pub(crate) fn screen(invite: &Message, timer: SessionTimer, srtp: SrtpMode) -> Result<(), Status> {
     if invite.header("Max-Forwards").is_some_and(|hops| hops.parse() == Ok(0u32)) {
         return Err(Status::new(483));
     }
@@ -55,7 +55,8 @@ pub(crate) fn screen(invite: &Message, timer: SessionTimer) -> Result<(), Status
     match invite.sdp() {
         Some(offer) => {
             let unbound = SocketAddr::from(([0; 4], 0));
-            take_offer(offer, &mut Session::new(0, unbound, vec![Codec::Pcma, Codec::Pcmu]))?;
+            let session = Session::new(0, unbound, vec![Codec::Pcma, Codec::Pcmu]);
+ take_offer(offer, &mut session.with_srtp(srtp))?;
         }
         None if invite.body().is_empty() => {}
         None => return Err(Status::new(415).with("Accept", "application/sdp")),

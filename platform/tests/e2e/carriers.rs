@@ -1,0 +1,271 @@
+//! What real carriers send and expect, judged by the audio received and by the callbacks.
+
+#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+
+use std::f32::consts::TAU;
+use std::time::Duration;
+
+use serde_json::{Value, json};
+use tokio::net::UdpSocket;
+
+use crate::support::api::Accepted;
+use crate::support::centre::{self, A, CUSTOMERS, HOTLINE, MUSIC, assert_has, merged};
+use crate::support::ear::{Ear, connected};
+use crate::support::earpiece::{Earpiece, now_us};
+use crate::support::gateway::{Gateway, Received, SDP, sdp};
+use crate::support::handsets::{CALLEE_HZ, CALLER_HZ, EARLY_HZ};
+use crate::support::softphone::Softphone;
+use crate::support::sound::Law;
+use crate::support::talks::{Talk, TalkWorld};
+use crate::support::voices::{NETWORK_HZ, TO_CALLEE as NOTICE};
+use crate::support::world::World;
+
+/// A Beijing mobile.
+const CALLEE: &str = "13910001234";
+
+/// A node with the default silences, whose trunk has these fields and leads to a gateway.
+async fn start(fields: Value) -> (TalkWorld, Gateway) {
+    let gateway = Gateway::bind().await;
+    let trunk = merged(json!({ "uri": format!("sip:{}", gateway.address()), "probe_s": 0 }), &fields);
+    let speech = serde_yaml::from_str::<Value>(include_str!("../../../deploy/yunling.yaml")).unwrap();
+    let settings = json!({ "speech": speech["speech"], "calls": { "mobile_areas": { "139100099": "021" } } });
+    let world = TalkWorld::start(settings, |document| {
+        document["trunks"][0] = merged(document["trunks"][0].take(), &trunk);
+    });
+    (Box::pin(world).await, gateway)
+}
+
+async fn notice(world: &World, to: &str, fields: Value) -> Accepted {
+    let contents = json!([{ "type": "voice", "content": NOTICE.name }]);
+    let base = json!({ "contents": contents, "times": 1, "finishkey": "1" });
+    world.api.notice(to, &merged(base, &fields)).await
+}
+
+async fn result(world: &World, notice: &Accepted) -> Value {
+    world.customer.wait_for_result(&notice.request_id).await.json()
+}
+
+/// The INVITE of a notice, which is then refused.
+async fn invite(world: &World, gateway: &Gateway, to: &str) -> Received {
+    notice(world, to, json!({})).await;
+    let invite = gateway.receive("INVITE").await;
+    gateway.respond(&invite, 486, "", "").await;
+    gateway.receive("ACK").await;
+    invite
+}
+
+/// The callee hears the notice and confirms it, and the call has this one result.
+async fn confirm(world: &World, gateway: &Gateway, ear: &Earpiece, notice: &Accepted) {
+    ear.has_heard(NOTICE.hz).await;
+    ear.press('1');
+    gateway.confirm("BYE").await;
+    assert_has(&result(world, notice).await, json!({ "result": "0", "inputkey": "1" }));
+    assert_eq!(world.customer.with("requestid", &notice.request_id).len(), 1);
+}
+
+/// Sends tones as G.711 in real time.
+async fn send_tones(socket: &UdpSocket, invite: &Received, hz: &[f32], packets: u16) {
+    let mut ticks = tokio::time::interval(Duration::from_millis(20));
+    for sequence in 0..packets {
+        ticks.tick().await;
+        let start = u32::from(sequence) * 160;
+        let sample = |n: u32| hz.iter().map(|hz| (TAU * hz * n as f32 / 8e3).sin() * 6e3).sum::<f32>();
+        let payload = (start..start + 160).map(|n| Law::Pcma.code(sample(n) as i16)).collect();
+        let header = [&[0x80, 8][..], &sequence.to_be_bytes(), &start.to_be_bytes(), &[0, 0, 0, 7]];
+        let packet = [header.concat(), payload].concat();
+        socket.send_to(&packet, invite.media()).await.unwrap();
+    }
+}
+
+async fn media_socket() -> (UdpSocket, String) {
+    let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+    let description = sdp(socket.local_addr().unwrap().port(), 1);
+    (socket, description)
+}
+
+#[tokio::test]
+async fn dialling_rules_apply_only_to_the_called_number() {
+    for (trunk, caller, numbers) in [
+        (json!({ "number_format": { "prefix": "9901" } }), "01080001001", vec![(CALLEE, "990113910001234")]),
+        (json!({ "number_format": "e164" }), "+861080001001", vec![(CALLEE, "+8613910001234")]),
+        (
+            json!({ "caller_format": "e164", "home_area": "010" }),
+            "+861080001001",
+            // Local, in Shanghai, and moved to Shanghai by the operator.
+            vec![(CALLEE, CALLEE), ("13916001234", "013916001234"), ("13910009934", "013910009934")],
+        ),
+    ] {
+        let (TalkWorld { world, .. }, gateway) = &start(trunk).await;
+        for (to, dialled) in numbers {
+            let invite = invite(world, gateway, to).await;
+            assert_eq!(invite.uri(), format!("sip:{dialled}@{}", gateway.address()));
+            for header in ["From", "P-Asserted-Identity"] {
+                assert!(invite.header(header).starts_with(&format!("<sip:{caller}@")), "{}", invite.text);
+            }
+        }
+    }
+}
+
+#[tokio::test]
+async fn an_ims_line_registers_calls_and_is_called_in_its_domain() {
+    let trunk = json!({ "domain": "ims.invalid", "user_phone": true, "from_user": "line7",
+        "register": true, "register_user": "line7" });
+    let (TalkWorld { world, .. }, gateway) = &start(trunk).await;
+    let register = gateway.receive("REGISTER").await;
+    assert_eq!((register.uri(), register.header("To")), ("sip:ims.invalid", "<sip:line7@ims.invalid>"));
+    gateway.respond(&register, 200, &format!("Contact: {}\r\n", register.header("Contact")), "").await;
+
+    let (ear, notice) = (Earpiece::start(CALLEE_HZ).await, notice(world, CALLEE, json!({})).await);
+    let invite = gateway.receive("INVITE").await;
+    let called = format!("sip:{CALLEE}@ims.invalid;user=phone");
+    assert_eq!((invite.uri(), invite.header("To")), (&*called, &*format!("<{called}>")));
+    assert!(invite.header("From").starts_with("<sip:line7@ims.invalid;user=phone>;tag="));
+    assert_eq!(invite.header("P-Asserted-Identity"), "<sip:01080001001@ims.invalid;user=phone>");
+    gateway.respond(&invite, 200, &format!("Contact: <{called}>\r\n{SDP}"), sdp(ear.port(), 1)).await;
+    confirm(world, gateway, &ear, &notice).await;
+}
+
+#[tokio::test]
+async fn the_newest_description_wins_also_in_a_multipart_body() {
+    let (TalkWorld { world, .. }, gateway) = &start(json!({})).await;
+    let (ear, notice) = (Earpiece::start(CALLEE_HZ).await, notice(world, CALLEE, json!({})).await);
+    let (invite, (_ringback, early)) = (gateway.receive("INVITE").await, media_socket().await);
+    gateway.respond(&invite, 183, &format!("Require: 100rel\r\nRSeq: 1\r\n{SDP}"), early).await;
+    gateway.confirm("PRACK").await;
+    let isup = b"--b\r\nContent-Type: application/isup\r\n\r\n\x09\x01\xff\x00\r\n";
+    let media = format!("--b\r\n{SDP}\r\n{}\r\n--b--\r\n", sdp(ear.port(), 2));
+    let body = [isup, media.as_bytes()].concat();
+    gateway.respond(&invite, 200, "Content-Type: multipart/mixed;boundary=b\r\n", body).await;
+    confirm(world, gateway, &ear, &notice).await;
+}
+
+#[tokio::test]
+async fn a_redirect_within_the_trunk_is_followed() {
+    let (TalkWorld { world, .. }, gateway) = &start(json!({})).await;
+    let (ear, notice) = (Earpiece::start(CALLEE_HZ).await, notice(world, CALLEE, json!({})).await);
+    let other = Gateway::bind().await;
+    let contact = format!("Contact: <sip:{CALLEE}@{}>\r\n", other.address());
+    gateway.respond(&gateway.receive("INVITE").await, 302, &contact, "").await;
+    other.respond(&other.receive("INVITE").await, 200, SDP, sdp(ear.port(), 1)).await;
+    confirm(world, &other, &ear, &notice).await;
+}
+
+#[tokio::test]
+async fn a_gateway_with_an_unreachable_contact_gets_the_ack_and_the_bye() {
+    let (TalkWorld { world, .. }, gateway) = &start(json!({})).await;
+    let (ear, notice) = (Earpiece::start(CALLEE_HZ).await, notice(world, CALLEE, json!({})).await);
+    let (invite, nowhere) = (gateway.receive("INVITE").await, Gateway::bind().await);
+    let headers = format!("Contact: <sip:{}>\r\n{SDP}", nowhere.address());
+    gateway.respond(&invite, 200, &headers, sdp(ear.port(), 1)).await;
+    nowhere.receive("ACK").await;
+    gateway.respond(&invite, 200, &headers, sdp(ear.port(), 1)).await;
+    gateway.receive("ACK").await;
+    confirm(world, gateway, &ear, &notice).await;
+}
+
+#[tokio::test]
+async fn silence_protects_the_first_and_last_words() {
+    let (TalkWorld { world, .. }, gateway) = &start(json!({})).await;
+    let ear = Earpiece::start(CALLEE_HZ).await;
+    let notice = notice(world, CALLEE, json!({ "finishkey": "" })).await;
+    let (invite, answered_us) = (gateway.receive("INVITE").await, now_us());
+    gateway.respond(&invite, 200, SDP, sdp(ear.port(), 1)).await;
+    gateway.confirm("BYE").await;
+    let (heard, bye_us) = (ear.heard().once("the notice", NOTICE.hz), now_us());
+    assert!(heard.start - answered_us >= 400_000, "{heard:?} after {answered_us}");
+    assert!(bye_us - heard.end >= 200_000, "{heard:?} before {bye_us}");
+    result(world, &notice).await;
+    let record = world.api.get(&format!("/api/v1/cdrs/{}", notice.call_id)).await.body;
+    assert_eq!(record["cdrs"][0].get("noMedia"), None, "{record}");
+}
+
+#[tokio::test]
+async fn an_answered_call_without_media_is_flagged() {
+    let (TalkWorld { world, .. }, gateway) = &start(json!({})).await;
+    let notice = notice(world, CALLEE, json!({ "finishkey": "" })).await;
+    let (invite, (_silent, media)) = (gateway.receive("INVITE").await, media_socket().await);
+    gateway.respond(&invite, 200, SDP, media).await;
+    gateway.confirm("BYE").await;
+    result(world, &notice).await;
+    let record = world.api.get(&format!("/api/v1/cdrs/{}", notice.call_id)).await.body;
+    assert_has(&record, json!({ "result": "0", "cdrs": [{ "noMedia": "1" }] }));
+    let talk = Talk::of(world, record["conversationSid"].as_str().unwrap());
+    assert_eq!(talk.timeline("no_media").await.len(), 1);
+}
+
+#[tokio::test]
+async fn a_tone_is_a_key_although_telephone_event_was_agreed() {
+    let (TalkWorld { world, .. }, gateway) = &start(json!({})).await;
+    let notice = notice(world, CALLEE, json!({})).await;
+    let (invite, (socket, media)) = (gateway.receive("INVITE").await, media_socket().await);
+    gateway.respond(&invite, 200, SDP, media).await;
+    // Keys count from the start of the notice's last item.
+    let mut packet = [0; 2_000];
+    while socket.recv(&mut packet).await.is_ok_and(|end| packet[12..end].iter().all(|code| *code == 0xD5)) {}
+    send_tones(&socket, &invite, &[697.0, 1209.0], 25).await;
+    gateway.confirm("BYE").await;
+    assert_has(&result(world, &notice).await, json!({ "result": "0", "inputkey": "1" }));
+}
+
+#[tokio::test]
+async fn ringback_follows_early_media_that_stops() {
+    let (TalkWorld { world, .. }, gateway) = &start(json!({})).await;
+    world.api.click("13800100050", CALLEE, &json!({})).await;
+    let caller = Earpiece::start(CALLER_HZ).await;
+    gateway.respond(&gateway.receive("INVITE").await, 200, SDP, sdp(caller.port(), 1)).await;
+    let invite = gateway.receive(&format!("INVITE sip:{CALLEE}")).await;
+    let (socket, media) = media_socket().await;
+    gateway.respond(&invite, 183, SDP, media).await;
+    send_tones(&socket, &invite, &[f32::from(EARLY_HZ)], 50).await;
+    caller.has_heard(EARLY_HZ).await;
+    gateway.respond(&invite, 180, "", "").await;
+    caller.hears_only(&[NETWORK_HZ]).await;
+}
+
+/// The proxy keeps the Call-ID, so both ends of the call are on one node under one Call-ID.
+#[tokio::test]
+async fn a_call_that_a_proxy_routes_back_reaches_the_hotline() {
+    let proxy = Gateway::bind().await;
+    let TalkWorld { world, .. } = &centre::start_with(json!({}), |document| {
+        let trunk = json!({ "uri": format!("sip:{}", proxy.address()), "probe_s": 0 });
+        document["trunks"][0] = merged(document["trunks"][0].take(), &trunk);
+    })
+    .await;
+    let notice = notice(world, HOTLINE, json!({ "finishkey": "" })).await;
+    proxy.send(proxy.receive("INVITE").await.text, world.node.sip()).await;
+    proxy.send(proxy.receive("SIP/2.0 200").await.text, world.node.sip()).await;
+    let relay = async {
+        loop {
+            proxy.send(proxy.receive("").await.text, world.node.sip()).await;
+        }
+    };
+    tokio::select! {
+        result = result(world, &notice) => assert_eq!(result["result"], "0"),
+        () = relay => {}
+    }
+    let inbound = centre::conversation(world, "to", HOTLINE).await;
+    assert_has(&inbound.record().await, json!({ "callType": "inbound", "byeType": "1" }));
+}
+
+#[tokio::test]
+async fn baresip_calls_and_is_called_with_srtp() {
+    let account = format!("<sip:{}@127.0.0.1>;regint=0;mediaenc=srtp-mand;answermode=auto", CUSTOMERS[0]);
+    let phone = Softphone::baresip(&account, CALLER_HZ).await;
+    let TalkWorld { world, .. } = &centre::start_with(json!({ "agents": [A.off_duty()] }), |document| {
+        let uri = format!("sip:127.0.0.1:{}", phone.port());
+        let trunk = json!({ "name": "secure", "uri": uri, "srtp": "required", "probe_s": 0 });
+        document["trunks"].as_array_mut().unwrap().push(trunk);
+        document["accounts"][0]["caller_ids"][1]["trunks"] = json!(["secure"]);
+    })
+    .await;
+    let notice = notice(world, CUSTOMERS[0], json!({ "from": crate::support::tenant::line(0) })).await;
+    phone.has_heard(NOTICE.hz).await;
+    phone.run("sndcode 1");
+    assert_has(&result(world, &notice).await, json!({ "result": "0", "inputkey": "1" }));
+
+    let agent = A.phone(world).await;
+    phone.run(&format!("dial sip:{HOTLINE}@{}", world.node.sip()));
+    phone.hears_only(&[MUSIC.hz]).await;
+    agent.answer().await;
+    connected((&phone, CALLER_HZ), (&agent, A.hz)).await;
+}
