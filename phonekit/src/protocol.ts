@@ -7,7 +7,7 @@ export const OPERATIONS = [
   "mute", "unmute", "transfer", "consult", "consultCancel", "consultComplete", "conference",
   "monitor", "whisper", "barge", "sendDtmf", "disposition",
 ] as const;
-export const SERVER_EVENTS = ["status", "call", "hold", "mute", "conference", "supervise"] as const;
+export const SERVER_EVENTS = ["status", "call", "hold", "mute", "conference", "control", "supervise"] as const;
 
 type Name = (typeof SERVER_EVENTS)[number];
 export type Params = Record<string, unknown>;

@@ -19,6 +19,8 @@ export interface AgentState {
   isHeld?: boolean;
   isMuted?: boolean;
   isConference?: boolean;
+  /** The agent may hold, transfer and consult once the call is connected. */
+  canControl?: boolean;
   disposition?: string;
 }
 
@@ -53,6 +55,8 @@ export function reduce(state: AgentState, { name, data }: ServerEvent, now: numb
       return { ...state, isMuted: data.isMuted === "1" };
     case "conference":
       return { ...state, isConference: true };
+    case "control":
+      return { ...state, canControl: true };
     case "supervise":
       if (data.state === "ended") return { ...state, ...NO_CALL, supervision: undefined };
       return { ...state, supervision: data, callSince: state.callSince ?? now };
@@ -65,10 +69,11 @@ function reduceCall(state: AgentState, event: CallEvent, now: number): AgentStat
   const hasEnded = event.eventName === "completed" || event.eventName === "failed";
   // Subtype 3 also reports a transfer to this agent, directly or after being consulted.
   const isTransferOut =
-    event.callSubtype === "3" && call?.callState === "connected" && call.callSubtype !== "4" && call.callSid !== event.callSid;
+    event.callSubtype === "3" && call?.callState === "connected" && state.canControl && call.callSid !== event.callSid;
   if (call && (event.callSubtype === "5" || isTransferOut)) {
     return { ...state, secondCall: hasEnded ? undefined : event, isConference: false };
   }
   const callSince = call?.callState === event.callState ? state.callSince : now - (Number(event.connectedSeconds) || 0) * 1000;
-  return { ...state, call: event, callSince, disposition: call && state.disposition };
+  const canControl = event.canControl !== "0" && event.callSubtype !== "4";
+  return { ...state, call: event, callSince, canControl, disposition: call && state.disposition };
 }

@@ -88,6 +88,8 @@ export interface CallEvent {
   variables: string;
   isHeld: Flag;
   /** `1` when the event is repeated for a page that joins during the call. */
+  /** `0` if the call cannot be held or transferred: a click-to-dial, or a call to a colleague. */
+  canControl: Flag;
   isResumed: Flag;
   connectedSeconds: string;
 }
@@ -113,6 +115,8 @@ export interface Events {
   hold: { isHeld: Flag };
   mute: { isMuted: Flag };
   conference: { conversationSid: string };
+  /** The other agent has left the conference, so this one controls the call. */
+  control: { conversationSid: string };
   supervise: SuperviseEvent;
   warning: WarningEvent;
 }

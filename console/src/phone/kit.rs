@@ -31,7 +31,7 @@ pub async fn load(handler: fn(&str, Value)) -> Result<(), JsValue> {
     });
     document().query_selector("head")?.ok_or(JsValue::NULL)?.append_child(&script)?;
     JsFuture::from(loaded).await?;
-    for name in ["call", "status", "supervise", "warning"] {
+    for name in ["call", "status", "supervise", "warning", "conn"] {
         let pass = Closure::<dyn Fn(JsValue)>::new(move |event| handler(name, to_json(&event)));
         function("on")?.call2(&JsValue::NULL, &name.into(), &pass.into_js_value())?;
     }

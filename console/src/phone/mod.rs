@@ -215,6 +215,11 @@ fn receive(name: &str, event: Value) {
             phone.is_signed_in.set_value(event["workStatus"] != "");
         }
         "supervise" => phone.is_busy.set(event["state"] != "ended"),
+        // The token has expired during a long sleep.
+        "conn" if event == "auth_fail" && untrack(|| phone.agent()).is_some() => {
+            phone.connection.set(Connection::Off);
+            phone.connect();
+        }
         // A call that is still in progress is reported again.
         "warning" if event["name"] == "eventsLost" => {
             phone.is_busy.set(false);

@@ -10,8 +10,8 @@ export function controls(snapshot: Snapshot | undefined, panel: string): Record<
   const busy = isBusy(state);
   const idle = state?.workStatus && !busy;
   const connected = call?.callState === "connected";
-  const inControl = connected && !secondCall && call.callSubtype !== "4";
-  const speaking = connected || (supervision?.state === "connected" && supervision.mode !== "monitor");
+  const inControl = connected && !secondCall && state?.canControl;
+  const speaking = (connected && call.canControl !== "0") || (supervision?.state === "connected" && supervision.mode !== "monitor");
   const consulting = !panel && secondCall?.callSubtype === "5";
   const consulted = consulting && secondCall.eventName === "answered";
   return {
@@ -30,7 +30,7 @@ export function controls(snapshot: Snapshot | undefined, panel: string): Record<
     retrieveCall: inControl && state?.isHeld,
     mute: speaking && !state?.isMuted,
     unmute: speaking && state?.isMuted,
-    keypad: idle || connected,
+    keypad: idle || (connected && state?.canControl),
     transfer: inControl,
     consult: inControl,
     answer: isIncoming(call) && call?.eventName !== "answered" && state?.phoneType === "3",
@@ -52,7 +52,9 @@ export function controls(snapshot: Snapshot | undefined, panel: string): Record<
 
 export function isIncoming(call?: CallEvent): boolean {
   if (call?.callState !== "ringing") return false;
-  return call.callSubtype === "2" ? ["1", "2"].includes(call.callType) : ["3", "4"].includes(call.callSubtype);
+  if (call.callSubtype !== "2") return ["3", "4"].includes(call.callSubtype);
+  // Subtype 2 is also the agent's own phone during callOut, which has no other agent.
+  return ["1", "2"].includes(call.callType) || Boolean(call.coAgentNo);
 }
 
 export function callLabel({ call, supervision, isHeld, isConference }: AgentState): TextKey {

@@ -91,7 +91,7 @@ export class WebPhone {
     while (!this.isAttached) {
       if (this.registration !== registration) throw new Failure("registration");
       const { revision } = this;
-      const reply = await this.connection.request("attach", { hasAudio: this.call ? "1" : "0" });
+      const reply = await this.connection.request("attach", { hasAudio: this.call ? "1" : "0", ...(document.hidden && { isHidden: "1" }) });
       if (reply.statusCode !== SUCCESS) throw new Failure("registration", reply.statusMsg);
       this.isAttached = revision === this.revision;
     }

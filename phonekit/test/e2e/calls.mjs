@@ -75,6 +75,14 @@ scenario("a SIP phone dials on its keypad, and waits for bridge after answering 
   await a.ok("hangup");
   await a.gets("call", "completed/1");
 
+  await a.ok("callOut", { userNumber: t.customer.number });
+  await a.gets("call", "initiated/2 answered/2°", { callType: "4" });
+  await t.customer.answer();
+  await a.gets("call", "up/1");
+  await a.ok("hangup");
+  await a.gets("call", "completed/1");
+  await t.customer.isHungUp();
+
   await t.customer.dial(t.hotline);
   // This phone sends no 180.
   await a.gets("call", "initiated/2 answered/2°", { callState: "ringing" });

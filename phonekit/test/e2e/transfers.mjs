@@ -1,4 +1,5 @@
 // Calls with several agents: the events that each gets, and who hears whom.
+import assert from "node:assert/strict";
 import { IFRAME, scenario, SCRIPT_TAGS } from "./support/tenant.mjs";
 import { hearEachOther, hears, MUSIC } from "./support/tones.mjs";
 
@@ -96,6 +97,36 @@ scenario("a conference connects all three, and continues when either agent leave
   await b.ok("hangup");
   await b.gets("call", "completed/4", IDLE);
   await t.customer.isHungUp();
+});
+
+scenario("the agent who stays in a conference gets call control on the toolbar", async (t) => {
+  const [a, b] = [await t.signIn("1001"), await t.signIn("1002", { html: SCRIPT_TAGS + IFRAME })];
+  await t.callIn(a);
+  await consult(a, b);
+  await a.ok("conference");
+  assert.equal(await b.toolbar("holdCall").isVisible(), false);
+  await a.ok("hangup");
+  await b.toolbar("holdCall").click();
+  await hears([b], [t.customer, MUSIC]);
+});
+
+scenario("a colleague's call is answered on the toolbar", async (t) => {
+  const [a, b] = [await t.signIn("1001"), await t.signIn("1002", { html: SCRIPT_TAGS + IFRAME })];
+  await a.ok("callOut", { userNumber: "1002" });
+  await b.rings(2, { coAgentNo: "1001", userNumber: "1001" });
+  await b.toolbar("answer").click();
+  await a.gets("call", "up/1", { canControl: "0" });
+  await hearEachOther(a, b);
+});
+
+scenario("a consultation that is refused fails, and retrieves the customer", async (t) => {
+  const a = await t.signIn("1001");
+  await t.callIn(a);
+  await a.ok("consult", { number: t.outside.number });
+  await a.rings(5);
+  await t.outside.order({ refuse: { code: 486 } });
+  await a.gets("call", "failed/5", { callState: "connected", failedCause: "failed" });
+  await hearEachOther(a, t.customer);
 });
 
 scenario("after a reload, the toolbar tells a conference from a private consultation", async (t) => {

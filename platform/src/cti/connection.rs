@@ -283,7 +283,8 @@ impl Connection {
         match op.as_str() {
             "ping" => Ok(self.with_credentials(json!({}))),
             "attach" => {
-                self.hub.attach(agent, &self.page, Params(&params).flag("hasAudio")?);
+                let flag = |name| Params(&params).flag(name);
+self.hub.attach(agent, &self.page, flag("hasAudio")?, flag("isHidden")?);
                 Ok(json!({}))
             }
             _ => {

@@ -122,6 +122,17 @@ async fn click_to_dial_emits_events_and_keeps_queue_calls_away() {
 }
 
 #[tokio::test]
+async fn a_click_to_dial_that_reaches_its_limit_completes_with_time_limit() {
+    let TalkWorld { world, .. } = &one_agent().await;
+    let (phone, callee) = (A.answering_phone(world).await, customer(world, 0).await);
+    let mut agent = Agent::login(world, A).await;
+    Talk::start(world, &phone, &callee, &json!({ "maxDuration": 1 })).await;
+    callee.answer().await;
+    let expected = json!({ "completedCause": "time-limit", "canControl": "0" });
+    assert_has(&agent.expect("up/2° up/1 completed/1").await, expected);
+}
+
+#[tokio::test]
 async fn sign_in_and_pause_survive_a_restart() {
     let account = json!({ "agents": [A.with(json!({})), B.with(json!({}))] });
     let TalkWorld { world, .. } = &mut centre::start(account).await;

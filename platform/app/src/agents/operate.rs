@@ -122,6 +122,13 @@ pub async fn operate(
                 json!({ "agentNo": agent.number, "conversationId": conversation }),
             )
             .await?;
+            let target = target.clone();
+            let result = centre.operate(agent, page, operation).await;
+            if let Err(error) = &result {
+                let detail = json!({ "agentNo": agent.number, "code": error.code.number });
+                audit(app, &agent.account, who, "supervision_refused", &target, detail).await?;
+            }
+            return result;
         }
         Operation::CallOut { .. } => app.takes_requests()?,
         _ => {}

@@ -2,6 +2,7 @@
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
+mod agent_roles;
 mod admin;
 mod batch_rules;
 mod caller_id_pools;

@@ -74,12 +74,11 @@ impl Hub {
         self.change_pages(agent, |stream| stream.unsubscribe(id));
     }
 
-    /// A page's WebPhone has registered.
-    pub(crate) fn attach(&self, agent: &AgentRef, page: &str, has_audio: bool) {
+    /// A page's WebPhone has registered. A hidden page may not play the ringtone, so it rings last.
+    pub(crate) fn attach(&self, agent: &AgentRef, page: &str, has_audio: bool, is_hidden: bool) {
         self.change_pages(agent, |stream| {
-            stream.prefer(page);
-            if let Some(connection) = stream.connections.last_mut().filter(|last| last.page == page)
-            {
+            stream.connections.sort_by_key(|connection| (connection.page == page) != is_hidden);
+            if let Some(connection) = stream.connections.iter_mut().find(|one| one.page == page) {
                 connection.is_attached = true;
             }
             if !has_audio && let Some(leg) = stream.web_leg.as_mut().filter(|leg| leg.page == page)

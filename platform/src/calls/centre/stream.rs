@@ -57,6 +57,7 @@ impl Event {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Slot {
     Call,
+    Control,
     SideCall,
     Conference,
     Hold,
@@ -238,6 +239,7 @@ impl Stream {
                 ("hold", Slot::Hold)
             }
             AgentEvent::Conference => ("conference", Slot::Conference),
+            AgentEvent::Control => ("control", Slot::Control),
             AgentEvent::Mute(on) => {
                 data["isMuted"] = flag(on);
                 ("mute", Slot::Mute)

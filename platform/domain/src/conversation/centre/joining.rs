@@ -85,7 +85,9 @@ impl Centre {
             Part::Consulted { .. } => (Some(Subtype::ConsultIn), Some(Subtype::ConsultOut)),
             _ => (None, None),
         };
+        let caller = self.members.iter().find(|other| other.part == Part::Caller);
         let co_agent = self.owner().and_then(Member::agent).or(self.transferred_by.clone());
+        let co_agent = co_agent.or(caller.and_then(Member::agent));
         member.own = own.map(|subtype| Subject::new(party, subtype, co_agent));
         if let (Some(subtype), Some(owner)) =
             (side, self.members.iter_mut().find(|member| member.part == Part::Owner))

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::members::{Member, Part, Subject};
-use super::{Centre, Effect, Stage, Subtype};
+use super::{AgentEvent, Centre, Effect, Stage, Subtype};
 use crate::EndKind;
 use crate::call_cause::CallCause;
 use crate::centre::acd::{Exit, Release, Request};
@@ -69,6 +69,7 @@ impl Centre {
         };
         let party = next.party;
         if next.part == (Part::Consulted { is_in_conference: true }) {
+            next.notify(AgentEvent::Control, core);
             return self.make_owner(party, core);
         }
         next.notify_supervisor("ended", core);

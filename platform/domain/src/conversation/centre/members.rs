@@ -149,6 +149,7 @@ impl Centre {
                 party,
                 state,
                 is_bridged,
+                can_control: member.part != Part::Caller,
                 cause,
                 co_agent,
                 phone,

@@ -174,6 +174,8 @@ pub enum AgentEvent {
     Hold(bool),
     Mute(bool),
     Conference,
+    /// The other agent has left the conference, so this one controls the call.
+    Control,
     Supervise { mode: Supervision, state: &'static str, agent: Name },
 }
 
@@ -186,6 +188,8 @@ pub struct CallEvent {
     pub party: Party,
     pub state: &'static str,
     pub is_bridged: bool,
+    /// False if the agent cannot hold, transfer or consult in this kind of call.
+    pub can_control: bool,
     /// `failedCause` or `completedCause`.
     pub cause: &'static str,
     pub co_agent: Option<Name>,

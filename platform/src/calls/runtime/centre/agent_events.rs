@@ -116,6 +116,7 @@ impl Task<'_> {
             "queue": queue,
             "dispositions": routing.queues.get(queue).map_or(&[][..], |queue| &queue.dispositions),
             "variables": json!(self.collected()).to_string(),
+            "canControl": flag(call.can_control),
             "isResumed": "0",
         })
     }
@@ -212,6 +213,7 @@ impl Task<'_> {
             state,
             is_bridged: state == "connected",
             cause,
+            can_control: false,
             co_agent: None,
             phone: PhoneType::Pstn,
             visit: None,

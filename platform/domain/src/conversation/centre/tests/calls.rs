@@ -165,7 +165,7 @@ fn a_conference_continues_when_either_agent_leaves() {
     let mut rig = consulting();
     rig.op("a", "conference").hears("c0=a+b, a=c0+b, b=c0+a").got("a", "Conference").got("b", "");
     rig.bye("a").hears("c0=b, b=c0").got("a", "completed/5 completed/2");
-    rig.bye("b").got("b", "completed/4");
+    rig.bye("b").got("b", "Control completed/4");
     let mut rig = consulting();
     rig.op("a", "conference").op("a", "holdCall").hears("c0=HoldMusic, a=b");
     rig.bye("b").hears("c0=HoldMusic").got("b", "completed/4");

@@ -1,0 +1,57 @@
+//! Who may act as an agent through the REST API.
+
+use poem::http::{Method, StatusCode};
+use serde_json::{Value, json};
+use yunling_app::auth::Operator;
+use yunling_app::config::documents;
+use yunling_app::provisioning::apply::{Options, apply};
+
+use super::world::{ACCOUNT, APPID, TOKEN, World, basic};
+
+const AGENTS: &str = r#"
+set: agents
+accounts:
+  - sid: abcdefghijklmnopqrstuvwxyz012345
+    agents:
+      - { number: "2001", phone: sip, user: agent@example.com }
+      - { number: "2002", phone: sip, user: admin@example.com }
+"#;
+
+#[tokio::test]
+async fn roles_limit_actions_and_a_forced_sign_out_is_audited() {
+    let world = World::with_people().await;
+    let file = documents::read("agents.yaml", AGENTS, world.folder.path(), &|_| None).unwrap();
+    apply(&world.app, &Operator::proven("test"), &[file], Options::default()).await.unwrap();
+    let (agent, admin) =
+        (world.bearer("agent@example.com").await, world.bearer("admin@example.com").await);
+    let (id, secret) = world.key(&["calls:write"]).await;
+    let (key, owner) = (basic(&id, &secret), basic(ACCOUNT, TOKEN));
+    for (who, number, action, status) in [
+        (&agent, "2001", "login", StatusCode::OK),
+        (&key, "2002", "login", StatusCode::OK),
+        (&agent, "2002", "logout", StatusCode::FORBIDDEN),
+        (&agent, "2001", "monitor", StatusCode::FORBIDDEN),
+        (&admin, "2001", "hangup", StatusCode::FORBIDDEN),
+        (&key, "2002", "monitor", StatusCode::FORBIDDEN),
+        // Allowed, but there is no call to monitor.
+        (&admin, "2002", "monitor", StatusCode::CONFLICT),
+        (&admin, "2001", "logout", StatusCode::OK),
+    ] {
+        let mut body = json!({ "action": action });
+        if action == "monitor" {
+            body["agentNo"] = "2001".into();
+        }
+        let path = format!("/api/v1/agent-states/{number}/actions");
+        let got = world.ask(Method::POST, &path, who, body).await;
+        assert_eq!(got.status, status, "{action} as {number}: {}", got.text);
+    }
+    let path = format!("/api/v1/applications/{APPID}/browser-tokens");
+    for (number, is_allowed) in [("2001", true), ("2002", false)] {
+        let got = world.ask(Method::POST, &path, &key, json!({ "agentNo": number })).await;
+        assert_eq!(got.status.is_success(), is_allowed, "a token for {number}: {}", got.text);
+    }
+    let audit = world.ask(Method::GET, "/api/v1/audit?action=agent.logout", &owner, Value::Null).await;
+    let [entry] = &audit.body["entries"].as_array().unwrap()[..] else { panic!("{}", audit.text) };
+    assert_eq!(entry["object"], "agent/2001");
+    assert!(entry["who"].as_str().unwrap().contains("admin@example.com"), "{entry}");
+}
