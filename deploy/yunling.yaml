@@ -50,6 +50,8 @@ http:
 #     client_id: yunling
 #     client_secret_env: YUNLING_OIDC_SECRET     # or client_secret, or client_secret_file
 #     trust_email: false                         # true where it verifies every address but does not say so
+#     domains: [example.com]                     # only these e-mail domains; absent: all
+#     accounts: [ACCOUNT_SID]                    # only these accounts' users; absent: all, and operators
 
 # The mail server that sends invitations and links to set another password, and lets people ask for one
 # who forgot theirs. Plain text, in Chinese or English. Default: none; whoever makes a link hands it over.

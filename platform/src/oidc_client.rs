@@ -8,13 +8,14 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use reqwest::header::{ACCEPT, CONTENT_TYPE};
-use reqwest::{Client, RequestBuilder};
+use reqwest::{Client, RequestBuilder, StatusCode};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tokio::sync::OnceCell;
 use url::form_urlencoded::{Serializer, byte_serialize};
 use yunling_app::AppError;
+use yunling_app::accounts::sign_in::UserClaims;
 use yunling_app::accounts::sign_in::oidc::Metadata;
 use yunling_app::config::settings::OidcProvider;
 use yunling_domain::error_code::{PROVIDER_REFUSED, PROVIDER_UNREACHABLE};
@@ -23,6 +24,8 @@ use yunling_domain::error_code::{PROVIDER_REFUSED, PROVIDER_UNREACHABLE};
 const ANSWERS_WITHIN: Duration = Duration::from_secs(10);
 /// The longest answer: keys with their certificates.
 const ANSWER_BYTES: usize = 256 * 1024;
+/// How much of a provider's error is logged.
+const EXPLANATION_CHARS: usize = 500;
 /// How long its addresses are believed.
 const KNOWN_FOR: Duration = Duration::from_secs(300);
 /// How long a provider that failed is left alone.
@@ -59,9 +62,18 @@ pub(crate) struct OidcClient<'a> {
     lately: Arc<Lately>,
 }
 
+/// The token endpoint's response (OpenID Connect Core 1.0 §3.1.3.3).
 #[derive(Deserialize)]
-struct Tokens {
-    id_token: String,
+pub(crate) struct Tokens {
+    pub(crate) id_token: String,
+    access_token: Option<String>,
+}
+
+/// An error response (RFC 6749 §5.2).
+#[derive(Deserialize)]
+struct Refusal {
+    error: String,
+    error_description: Option<String>,
 }
 
 impl OidcClients {
@@ -120,19 +132,35 @@ impl OidcClient<'_> {
         self.answer(self.client.get(&metadata.jwks_uri)).await
     }
 
-    /// The ID token for a code.
+    /// Exchanges a code for tokens.
     ///
     /// # Errors
-    /// `PROVIDER_UNREACHABLE`; `PROVIDER_REFUSED` where our own secret is not to be had.
-    pub(crate) async fn id_token(
+    /// `PROVIDER_UNREACHABLE`; `PROVIDER_REFUSED` if the client secret cannot be read, or the
+    /// provider rejects it or the code.
+    pub(crate) async fn tokens(
         &self,
         metadata: &Metadata,
         code: &str,
         verifier: &str,
         callback_url: &str,
-    ) -> Result<String, AppError> {
+    ) -> Result<Tokens, AppError> {
         let request = self.exchange(metadata, code, verifier, callback_url)?;
-        Ok(self.answer::<Tokens>(request).await?.id_token)
+        self.answer(request).await
+    }
+
+    /// The user's claims at UserInfo; `None` if the provider has no such endpoint.
+    ///
+    /// # Errors
+    /// `PROVIDER_UNREACHABLE`; `PROVIDER_REFUSED` if it rejects the access token.
+    pub(crate) async fn user_info(
+        &self,
+        metadata: &Metadata,
+        tokens: &Tokens,
+    ) -> Result<Option<UserClaims>, AppError> {
+        let (Some(url), Some(token)) = (&metadata.userinfo_endpoint, &tokens.access_token) else {
+            return Ok(None);
+        };
+        self.answer::<UserClaims>(self.client.get(url).bearer_auth(token)).await.map(Some)
     }
 
     /// The request that gives a token for a code (RFC 6749 §4.1.3).
@@ -174,8 +202,9 @@ impl OidcClient<'_> {
     async fn answer<T: DeserializeOwned>(&self, request: RequestBuilder) -> Result<T, AppError> {
         let failed = |error: &dyn std::fmt::Display| unreachable(self.provider, error);
         let request = request.header(ACCEPT, "application/json");
-        let response = request.send().await.map_err(|error| failed(&error))?;
-        let mut response = response.error_for_status().map_err(|error| failed(&error))?;
+        let sent = request.send().await;
+        let mut response =
+            sent.map_err(|error| failed(&format!("{:#}", anyhow::Error::new(error))))?;
         let mut body = Vec::new();
         while let Some(part) = response.chunk().await.map_err(|error| failed(&error))? {
             body.extend_from_slice(&part);
@@ -183,11 +212,32 @@ impl OidcClient<'_> {
                 return Err(failed(&"its answer does not end"));
             }
         }
+        let status = response.status();
+        if matches!(
+            status,
+            StatusCode::BAD_REQUEST | StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN
+        ) && let Ok(refusal) = serde_json::from_slice::<Refusal>(&body)
+        {
+            let description = refusal.error_description.as_deref();
+            return Err(refused(self.provider, &refusal.error, description));
+        }
+        if !status.is_success() {
+            return Err(failed(&format!("{} answered {status}", response.url())));
+        }
         serde_json::from_slice(&body).map_err(|error| failed(&error))
     }
 }
 
+/// Logs a provider's `error` and `error_description`.
+pub(crate) fn refused(provider: &OidcProvider, error: &str, description: Option<&str>) -> AppError {
+    let clipped = |text: &str| text.chars().take(EXPLANATION_CHARS).collect::<String>();
+    let (error, error_description) = (clipped(error), clipped(description.unwrap_or_default()));
+    tracing::warn!(provider = %provider.name, ?error, ?error_description, "a sign-in provider refused a request");
+    AppError::new(PROVIDER_REFUSED)
+        .with_detail(format!("the provider answered {error:?}: {error_description:?}"))
+}
+
 fn unreachable(provider: &OidcProvider, error: &dyn std::fmt::Display) -> AppError {
     tracing::warn!(provider = %provider.name, %error, "a sign-in provider did not answer as it should");
-    AppError::new(PROVIDER_UNREACHABLE)
+    AppError::new(PROVIDER_UNREACHABLE).with_detail(error.to_string())
 }

@@ -94,8 +94,8 @@ fn refused() -> AnyView {
         "provider_refused" => (
             t("单点登录没有确认你的身份", "The sign-in provider did not vouch for you"),
             t(
-                "请重试；仍不成功时，请管理员邀请你在那里使用的邮箱。",
-                "Try again; where that fails too, have an admin invite the address that you have there.",
+                "请重试；仍不成功时，请管理员邀请你在那里使用的邮箱；如果你的单点登录账号重建过，请重置密码。",
+                "Try again, or ask an admin to invite the address that you use there. If your account at the provider was recreated, reset your password.",
             ),
         ),
         "provider_unreachable" => (

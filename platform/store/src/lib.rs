@@ -76,6 +76,7 @@ pub mod test_database;
 pub mod trace_contexts;
 pub mod trunk_states;
 pub mod user_facts;
+pub mod user_identities;
 
 pub use cursor::{Cursor, MAX_PAGE, Page, PageRequest, TimeRange};
 pub use error::{StoreError, Unavailability};

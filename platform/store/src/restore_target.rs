@@ -21,7 +21,8 @@ pub const TABLES: &[&str] = &[
     "flow_version", "id_mark", "idempotency", "invitation", "job_failure", "job_figure", "job_run",
     "letter", "media_blob", "meta", "node_lease", "queue_call", "queue_visit", "recording",
     "registration", "request", "resource", "seaql_migrations", "session", "signing_key",
-    "sip_trace", "talk", "trace_context", "trunk_state", "user_fact", "voicemail",
+    "sip_trace", "talk", "trace_context", "trunk_state", "user_fact", "user_identity",
+    "voicemail",
 ];
 
 /// The comment on each of [`TABLES`], by which a restore recognises those of a later release.

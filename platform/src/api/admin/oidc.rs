@@ -10,13 +10,13 @@ use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::accounts::sign_in::{Client, oidc};
 use yunling_app::config::settings::OidcProvider;
 use yunling_app::{App, AppError};
-use yunling_domain::error_code::{NOT_FOUND, PROVIDER_REFUSED};
+use yunling_domain::error_code::NOT_FOUND;
 
 use super::Problem;
 use super::own_page::client;
 use super::refresh_cookie;
 use crate::api::tags::Tags;
-use crate::oidc_client::OidcClients;
+use crate::oidc_client::{self, OidcClients};
 
 /// Holds the sealed attempt while somebody is at the provider's.
 const COOKIE_NAME: &str = "yunling_oidc";
@@ -50,13 +50,18 @@ enum Redirect {
 struct Returning {
     kept: String,
     client: Client,
+    /// The provider's explanation of `error` (RFC 6749 §4.1.2.1).
+    error_description: Option<String>,
 }
 
 impl<'a> FromRequest<'a> for Returning {
     async fn from_request(request: &'a Request, _: &mut RequestBody) -> Result<Self> {
         let headers = request.headers().get_all(COOKIE).iter();
         let kept = refresh_cookie::named(headers, COOKIE_NAME).unwrap_or_default();
-        Ok(Self { kept, client: client(request) })
+        let query = request.uri().query().unwrap_or_default();
+        let error_description = url::form_urlencoded::parse(query.as_bytes())
+            .find_map(|(name, value)| (name == "error_description").then(|| value.into_owned()));
+        Ok(Self { kept, client: client(request), error_description })
     }
 }
 
@@ -161,15 +166,21 @@ impl OidcApi {
                 oidc::resume(&app, provider, &browser.kept, state.0.as_deref().unwrap_or(""))?;
             let code = code.0.as_deref().ok_or_else(|| {
                 let why = error.0.as_deref().unwrap_or("no code");
-                AppError::new(PROVIDER_REFUSED).with_detail(format!("the provider says: {why}"))
+                oidc_client::refused(provider, why, browser.error_description.as_deref())
             })?;
             let client = self.clients.of(provider)?;
             let metadata = client.metadata().await?;
             let callback = oidc::callback_url(&app, provider);
-            let token = client.id_token(&metadata, code, &attempt.verifier, &callback).await?;
+            let tokens = client.tokens(&metadata, code, &attempt.verifier, &callback).await?;
             let keys = client.keys(&metadata).await?;
             let said = (&metadata, &keys);
-            oidc::finish(&app, provider, said, &attempt, &token, &browser.client).await
+            let mut identity = oidc::identify(&app, provider, said, &attempt, &tokens.id_token)?;
+            if identity.is_incomplete(provider)
+                && let Some(info) = client.user_info(&metadata, &tokens).await?
+            {
+                identity.complete(&info)?;
+            }
+            oidc::finish(&app, provider, &attempt, &identity, &browser.client).await
         };
         Ok(match finished.await {
             Ok(opened) => Redirect::Elsewhere("/".to_owned(), refresh_cookie::kept(&app, &opened)),

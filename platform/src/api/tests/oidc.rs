@@ -15,8 +15,8 @@ use poem::{EndpointExt as _, Route, get, handler, post};
 use serde_json::{Value, json};
 use url::Url;
 
-use super::people::{OWNER, PASSWORD};
-use super::world::{Got, World};
+use super::people::{ADMIN, FOREIGN, OPERATOR, OWNER, PASSWORD};
+use super::world::{ACCOUNT, Got, World};
 
 const CALLBACK: &str = "http://127.0.0.1:8080/api/v1/oidc/corp/callback";
 
@@ -27,6 +27,10 @@ struct Said {
     /// The claims of the next ID token, but for its nonce.
     claims: Value,
     header: Value,
+    /// The UserInfo response.
+    info: Value,
+    /// The token endpoint's status and body, if it is to fail.
+    failure: Option<(u16, Value)>,
     /// How often it was asked for its addresses.
     asked: u32,
     /// Of the browser's visit: what has to come back.
@@ -46,7 +50,14 @@ fn discovery(said: Data<&Shared>) -> Json<Value> {
         "authorization_endpoint": format!("{issuer}/authorize?theme=dark"),
         "token_endpoint": format!("{issuer}/token"),
         "jwks_uri": format!("{issuer}/keys"),
+        "userinfo_endpoint": format!("{issuer}/userinfo"),
     }))
+}
+
+#[handler]
+fn userinfo(said: Data<&Shared>, request: &poem::Request) -> Json<Value> {
+    assert_eq!(request.header("authorization"), Some("Bearer access"));
+    Json(said.lock().unwrap().info.clone())
 }
 
 #[handler]
@@ -62,6 +73,11 @@ fn keys(said: Data<&Shared>) -> Json<Value> {
 #[handler]
 fn token(said: Data<&Shared>, request: &poem::Request, form: String) -> poem::Result<Json<Value>> {
     let said = said.lock().unwrap();
+    if let Some((status, body)) = &said.failure {
+        let status = poem::http::StatusCode::from_u16(*status).unwrap();
+        let response = poem::Response::builder().status(status).body(body.to_string());
+        return Err(poem::Error::from_response(response));
+    }
     let form: HashMap<_, _> = url::form_urlencoded::parse(form.as_bytes()).into_owned().collect();
     let proof = BASE64URL.encode(digest(&SHA256, form["code_verifier"].as_bytes()));
     let login =
@@ -80,11 +96,17 @@ fn token(said: Data<&Shared>, request: &poem::Request, form: String) -> poem::Re
     let part = |value: &Value| BASE64URL.encode(value.to_string());
     let signed = format!("{}.{}", part(&said.header), part(&claims));
     let mark = said.key.sign(&SystemRandom::new(), signed.as_bytes()).unwrap();
-    Ok(Json(json!({ "id_token": format!("{signed}.{}", BASE64URL.encode(mark)) })))
+    let id_token = format!("{signed}.{}", BASE64URL.encode(mark));
+    Ok(Json(json!({ "id_token": id_token, "access_token": "access" })))
 }
 
 /// The provider, and a node that knows it.
 async fn provided() -> (World, Shared) {
+    provided_with("").await
+}
+
+/// The same with more settings of the provider, each after a comma.
+async fn provided_with(more: &str) -> (World, Shared) {
     let acceptor = TcpListener::bind("127.0.0.1:0").into_acceptor().await.unwrap();
     let address = acceptor.local_addr().remove(0);
     let issuer = format!("http://{}", address.as_socket_addr().unwrap());
@@ -93,6 +115,8 @@ async fn provided() -> (World, Shared) {
         key: EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).unwrap(),
         claims: Value::Null,
         header: json!({ "alg": "ES256", "kid": "k1" }),
+        info: json!({ "sub": "1" }),
+        failure: None,
         asked: 0,
         nonce: String::new(),
         challenge: String::new(),
@@ -100,11 +124,12 @@ async fn provided() -> (World, Shared) {
     let routes = Route::new()
         .at("/.well-known/openid-configuration", get(discovery))
         .at("/keys", get(keys))
+        .at("/userinfo", get(userinfo))
         .at("/token", post(token))
         .data(said.clone());
     tokio::spawn(poem::Server::new_with_acceptor(acceptor).run(routes));
     let world = World::with_people_and(&format!(
-        "oidc: [{{ name: corp, issuer: \"{issuer}\", client_id: yunling, client_secret: \"hush &\" }}]\n"
+        "oidc: [{{ name: corp, issuer: \"{issuer}\", client_id: yunling, client_secret: \"hush &\"{more} }}]\n"
     ))
     .await;
     (world, said)
@@ -176,6 +201,8 @@ async fn what_a_provider_must_not_say_opens_nothing() {
         json!({ "email_verified": false }),
         json!({ "email_verified": null }),
         json!({ "email": null }),
+        json!({ "sub": null }),
+        json!({ "sub": "" }),
         json!({ "aud": "somebody else" }),
         json!({ "aud": ["yunling", "other"], "azp": "other" }),
         json!({ "iss": "https://elsewhere.example" }),
@@ -235,4 +262,104 @@ async fn a_provider_that_is_gone_is_told_on_the_page() {
     let world = World::open_with(settings).await;
     let got = world.ask(Method::GET, "/api/v1/oidc/corp/start", "", Value::Null).await;
     assert_eq!(got.header("location"), Some("/?signInError=provider_unreachable"));
+}
+
+const SIGNED_IN: &str = "/";
+const REFUSED: &str = "/?signInError=provider_refused";
+
+/// Where a sign-in with these claims sends the browser.
+async fn outcome(world: &World, said: &Shared, changed: Value) -> String {
+    sign_in(world, said, changed).await.header("location").unwrap().to_owned()
+}
+
+#[tokio::test]
+async fn a_user_is_bound_to_the_first_subject_until_a_password_reset() {
+    let (world, said) = provided().await;
+    let admin = |subject: &str| json!({ "email": ADMIN, "sub": subject });
+    for (subject, expected) in [("a", SIGNED_IN), ("b", REFUSED), ("A", REFUSED), ("a", SIGNED_IN)]
+    {
+        assert_eq!(outcome(&world, &said, admin(subject)).await, expected, "{subject}");
+    }
+
+    let owner = world.bearer(OWNER).await;
+    let path = format!("/api/v1/users/{ADMIN}/password-reset");
+    let link = world.ask(Method::POST, &path, &owner, Value::Null).await;
+    assert_eq!(outcome(&world, &said, admin("b")).await, REFUSED, "the link is still unused");
+    let (_, secret) = link.body["url"].as_str().unwrap().split_once("#token=").unwrap();
+    let body = json!({ "token": secret, "password": "another long password" });
+    let got = world.ask(Method::POST, "/api/v1/invitations/accept", "", body).await;
+    assert_eq!(got.status.as_u16(), 201, "{}", got.text);
+    assert_eq!(outcome(&world, &said, admin("b")).await, SIGNED_IN);
+    assert_eq!(outcome(&world, &said, admin("a")).await, REFUSED);
+}
+
+#[tokio::test]
+async fn a_removed_user_leaves_no_binding() {
+    let (world, said) = provided().await;
+    let owner = world.bearer(OWNER).await;
+    for subject in ["first", "second"] {
+        let invited = json!({ "email": "li@example.com", "role": "agent" });
+        world.ask(Method::POST, "/api/v1/invitations", &owner, invited).await;
+        let claims = json!({ "email": "li@example.com", "sub": subject });
+        assert_eq!(outcome(&world, &said, claims).await, SIGNED_IN, "{subject}");
+        let path = "/api/v1/users/li@example.com";
+        let got = world.ask(Method::DELETE, path, &owner, Value::Null).await;
+        assert!(got.status.is_success(), "{}", got.text);
+    }
+}
+
+#[tokio::test]
+async fn entras_verification_claim_is_honoured() {
+    let entra = |verified: Value| json!({ "email_verified": null, "xms_edov": verified });
+    let (world, said) = provided().await;
+    assert_eq!(outcome(&world, &said, entra(json!(true))).await, SIGNED_IN);
+    assert_eq!(outcome(&world, &said, json!({ "xms_edov": false })).await, REFUSED);
+    let (world, said) = provided_with(", trust_email: true").await;
+    assert_eq!(outcome(&world, &said, entra(json!(false))).await, REFUSED);
+    assert_eq!(outcome(&world, &said, entra(Value::Null)).await, SIGNED_IN);
+}
+
+#[tokio::test]
+async fn a_provider_can_be_limited_to_accounts_or_domains() {
+    let accounts = format!(", accounts: [{ACCOUNT}]");
+    for (limit, operator) in [(accounts.as_str(), REFUSED), (", domains: [Example.com]", SIGNED_IN)]
+    {
+        let (world, said) = provided_with(limit).await;
+        for (email, expected) in [(OWNER, SIGNED_IN), (FOREIGN, REFUSED), (OPERATOR, operator)] {
+            let claims = json!({ "email": email, "sub": email });
+            assert_eq!(outcome(&world, &said, claims).await, expected, "{email}{limit}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn missing_claims_come_from_user_info() {
+    let (world, said) = provided().await;
+    let (okta, bare) =
+        (json!({ "email_verified": null }), json!({ "email": null, "email_verified": null }));
+    let denied = json!({ "email": null, "email_verified": false });
+    for (claims, subject, email, verified, expected) in [
+        (&okta, "1", OWNER, true, SIGNED_IN),
+        (&bare, "1", OWNER, true, SIGNED_IN),
+        (&bare, "2", OWNER, true, REFUSED),
+        (&bare, "1", OWNER, false, REFUSED),
+        (&okta, "1", ADMIN, true, REFUSED),
+        (&denied, "1", OWNER, true, REFUSED),
+    ] {
+        let info = json!({ "sub": subject, "email": email, "email_verified": verified });
+        said.lock().unwrap().info = info.clone();
+        assert_eq!(outcome(&world, &said, claims.clone()).await, expected, "{claims} {info}");
+    }
+}
+
+#[tokio::test]
+async fn a_rejected_client_secret_is_a_refusal_and_an_outage_is_not() {
+    let (world, said) = provided().await;
+    let body = json!({ "error": "invalid_client", "error_description": "The secret has expired." });
+    for (status, expected) in
+        [(400, REFUSED), (401, REFUSED), (503, "/?signInError=provider_unreachable")]
+    {
+        said.lock().unwrap().failure = Some((status, body.clone()));
+        assert_eq!(outcome(&world, &said, json!({})).await, expected, "{status}");
+    }
 }

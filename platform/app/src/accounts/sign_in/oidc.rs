@@ -1,11 +1,12 @@
 //! Signing in by somebody else's word: OpenID Connect, the authorization code flow with PKCE
 //! (RFC 7636), state and nonce. What has to be remembered in between is sealed and kept by the
 //! browser. Only users that there are, or who were invited, come in, by the address that the provider
-//! has verified. What goes over the network is the caller's.
+//! has verified. The first sign-in binds the user to the provider's subject. The caller does the
+//! network I/O.
 
+use super::identity::{Identity, UserClaims, refused};
 use super::{Client, Opened, entitled, open};
 use crate::accounts::users::{is_backed, join_invited};
-use crate::config::documents::Email;
 use crate::config::settings::OidcProvider;
 use crate::secrets::{Plain, Sealed};
 use crate::{App, AppError};
@@ -15,11 +16,14 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64URL;
 use jsonwebtoken::jwk::Jwk;
 use jsonwebtoken::{Algorithm, DecodingKey, Validation};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 use yunling_domain::Micros;
 use yunling_domain::error_code::{CHOOSE_ACCOUNT, INTERNAL, PROVIDER_REFUSED};
+use yunling_store::Lane;
+use yunling_store::audit::{self, AuditEntry};
 use yunling_store::invitations::Invitation;
 use yunling_store::invitations::platform_side::of_email;
+use yunling_store::user_identities::{self, Binding, UserIdentity};
 
 /// How long somebody may take at the provider.
 const TAKES_AT_MOST_MS: i64 = 600_000;
@@ -49,9 +53,18 @@ pub struct Metadata {
     pub token_endpoint: String,
     /// Where its keys are.
     pub jwks_uri: String,
+    /// Where claims that the ID token lacks can be fetched.
+    pub userinfo_endpoint: Option<String>,
     /// How it wants our password.
     #[serde(default)]
     pub token_endpoint_auth_methods_supported: Vec<String>,
+}
+
+impl Metadata {
+    /// Whether it names the configured issuer (OpenID Connect Discovery 1.0 §4.3).
+    pub fn is_of(&self, provider: &OidcProvider) -> bool {
+        self.issuer.trim_end_matches('/') == provider.issuer()
+    }
 }
 
 /// A sign-in that is under way.
@@ -90,7 +103,7 @@ pub fn begin(
     metadata: &Metadata,
     account: Option<String>,
 ) -> Result<Begun, AppError> {
-    if metadata.issuer.trim_end_matches('/') != provider.issuer() {
+    if !metadata.is_of(provider) {
         let detail = format!("the provider calls itself {}", metadata.issuer);
         return Err(AppError::new(PROVIDER_REFUSED).with_detail(detail));
     }
@@ -141,47 +154,101 @@ pub fn resume(
     })
 }
 
-/// Signs in whom the provider's token names.
+/// Validates the ID token of an attempt.
 ///
 /// # Errors
-/// `PROVIDER_REFUSED`: the token is none for this attempt, or nobody here has its address;
-/// `CHOOSE_ACCOUNT`: several accounts have.
-pub async fn finish(
+/// `PROVIDER_REFUSED`: the token is invalid, or belongs to another attempt.
+pub fn identify(
     app: &App,
     provider: &OidcProvider,
     (metadata, keys): (&Metadata, &Value),
     attempt: &Attempt,
     id_token: &str,
+) -> Result<Identity, AppError> {
+    let rules =
+        Rules { issuer: &metadata.issuer, client_id: &provider.client_id, nonce: &attempt.nonce };
+    Identity::new(claims_of(id_token, keys, &rules, app.clock().now()).map_err(refused)?)
+}
+
+/// Signs in the user with this identity.
+///
+/// # Errors
+/// `PROVIDER_REFUSED`: the address is unverified, no user that the provider serves has it, or the
+/// user is bound to another subject. `CHOOSE_ACCOUNT`: several accounts have the address.
+pub async fn finish(
+    app: &App,
+    provider: &OidcProvider,
+    attempt: &Attempt,
+    identity: &Identity,
     client: &Client,
 ) -> Result<Opened, AppError> {
-    let refused = |detail: &str| AppError::new(PROVIDER_REFUSED).with_detail(detail);
-    let rules = Rules {
-        issuer: &metadata.issuer,
-        client_id: &provider.client_id,
-        nonce: &attempt.nonce,
-        trust_email: provider.trust_email,
-    };
-    let email = email_of(id_token, keys, &rules, app.clock().now()).map_err(refused)?;
-    let accounts = accounts_of(app, &email, attempt.account.as_deref()).await?;
+    let email = identity.verified_email(provider)?;
+    if !provider.serves_address(&email) {
+        return Err(refused(&format!("{email} is not in the provider's `domains`")));
+    }
+    let accounts = accounts_of(app, provider, &email, attempt.account.as_deref()).await?;
     let [account] = accounts.as_slice() else {
         return Err(match accounts.len() {
-            0 => refused(&format!("nobody here has the address {email}: ask for an invitation")),
+            0 => refused(&format!("no account that the provider serves has the user {email}")),
             _ => AppError::new(CHOOSE_ACCOUNT),
         });
     };
     let user = entitled(app, account, &email)
         .ok_or_else(|| refused(&format!("{email} may not sign in at present")))?;
+    let claimed = UserIdentity {
+        account: account.clone(),
+        email: email.clone(),
+        issuer: provider.issuer().to_owned(),
+        client_id: provider.client_id.clone(),
+        subject: identity.subject().to_owned(),
+    };
+    if bind(app, claimed).await? == Binding::Differs {
+        return Err(refused(&format!(
+            "{email} is bound to another subject at this provider; a password reset removes the binding"
+        )));
+    }
     open(app, &user, client, "provider").await
+}
+
+/// Binds the user at the first sign-in. New bindings and mismatches are audited.
+async fn bind(app: &App, claimed: UserIdentity) -> Result<Binding, AppError> {
+    let now = app.clock().now();
+    let writer = app.store().writer();
+    let binding = writer
+        .write(Lane::Live, move |tx| {
+            Box::pin(async move {
+                let binding = user_identities::bind(tx, &claimed).await?;
+                let action = match binding {
+                    Binding::Matches => return Ok(binding),
+                    Binding::Created => "identity.bind",
+                    Binding::Differs => "identity.refuse",
+                };
+                let entry = AuditEntry {
+                    at: now,
+                    account: claimed.account.clone(),
+                    who: format!("user {}", claimed.email),
+                    action: action.to_owned(),
+                    object: format!("user/{}", claimed.email),
+                    detail: json!({ "issuer": claimed.issuer, "subject": claimed.subject }),
+                };
+                audit::append(tx, &entry).await?;
+                Ok(binding)
+            })
+        })
+        .await?;
+    Ok(binding)
 }
 
 /// The accounts that have this address as a user. Where none has, whoever was invited becomes one.
 async fn accounts_of(
     app: &App,
+    provider: &OidcProvider,
     email: &str,
     chosen: Option<&str>,
 ) -> Result<Vec<yunling_domain::AccountId>, AppError> {
     let fits = |account: &yunling_domain::AccountId| {
         chosen.is_none_or(|chosen| chosen == account.as_str())
+            && provider.serves_account(account.as_str())
     };
     let directory = app.directory();
     let users = directory.users(email).iter().map(|user| user.account.clone());
@@ -210,7 +277,6 @@ struct Rules<'a> {
     issuer: &'a str,
     client_id: &'a str,
     nonce: &'a str,
-    trust_email: bool,
 }
 
 /// The claims of an ID token that we look at (OpenID Connect Core 1.0 §2).
@@ -219,18 +285,17 @@ struct Claims {
     exp: i64,
     nonce: Option<String>,
     azp: Option<String>,
-    email: Option<String>,
-    /// A truth value; some providers write it as a text.
-    email_verified: Option<Value>,
+    #[serde(flatten)]
+    user: UserClaims,
 }
 
-/// The verified address in an ID token (OpenID Connect Core 1.0 §3.1.3.7).
-fn email_of(
+/// Validates an ID token (OpenID Connect Core 1.0 §3.1.3.7).
+fn claims_of(
     token: &str,
     keys: &Value,
     rules: &Rules<'_>,
     now: Micros,
-) -> Result<String, &'static str> {
+) -> Result<UserClaims, &'static str> {
     let header = jsonwebtoken::decode_header(token).map_err(|_| "its token is no JWT")?;
     if header.crit.is_some() || !ALGORITHMS.contains(&header.alg) {
         return Err("its token is not signed with a key of its own");
@@ -255,12 +320,7 @@ fn email_of(
     if claims.azp.is_some_and(|party| party != rules.client_id) {
         return Err("its token is for somebody else");
     }
-    let says_so = |said: &Value| said.as_bool() == Some(true) || said.as_str() == Some("true");
-    if !claims.email_verified.as_ref().map_or(rules.trust_email, says_so) {
-        return Err("it has not verified the e-mail address");
-    }
-    let email = claims.email.and_then(|email| email.parse::<Email>().ok());
-    email.map(|email| email.to_string()).ok_or("it names no e-mail address")
+    Ok(claims.user)
 }
 
 /// The key of this name; without a name the only one that there is.

@@ -7,7 +7,9 @@ use crate::config::documents::Role;
 use crate::config::stored::StoredDoc;
 use yunling_domain::{AccountId, Micros};
 use yunling_store::resources::{self, NewResource};
-use yunling_store::{DatabaseTransaction, StoreError, invitations, sessions, user_facts};
+use yunling_store::{
+    DatabaseTransaction, StoreError, invitations, sessions, user_facts, user_identities,
+};
 
 /// A user as they are stored and as they will be; absent where there is none.
 pub(super) struct Turn<'a> {
@@ -36,6 +38,11 @@ pub(super) async fn clear(
     }
     if before.is_none() || after.is_none() {
         user_facts::forget(tx, account, email).await?;
+    }
+    // A password reset also recovers a user whose subject changed at the provider. A user who
+    // changes their own password keeps their session, and their bindings.
+    if after.is_none() || (has_other_secrets && kept.is_none()) {
+        user_identities::forget(tx, account, email).await?;
     }
     if has_other_secrets || has.is_none() {
         return sessions::end_others(tx, account, email, kept, now).await;

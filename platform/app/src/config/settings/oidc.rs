@@ -22,9 +22,15 @@ pub struct OidcProvider {
     /// The environment variable that holds the password.
     pub client_secret_env: Option<String>,
     /// Whether every address that it names is the user's own, where it does not say so itself
-    /// (`email_verified`).
+    /// (`email_verified`, `xms_edov`).
     #[serde(default)]
     pub trust_email: bool,
+    /// The SIDs of the accounts whose users may use it. Empty: all accounts, and operators.
+    #[serde(default)]
+    pub accounts: Vec<String>,
+    /// The e-mail domains that it may vouch for, without their subdomains. Empty: all.
+    #[serde(default)]
+    pub domains: Vec<String>,
 }
 
 impl OidcProvider {
@@ -36,6 +42,17 @@ impl OidcProvider {
     /// The issuer as its tokens name it: without the slash that URLs get.
     pub fn issuer(&self) -> &str {
         self.issuer.as_str().trim_end_matches('/')
+    }
+
+    /// Whether this account's users may use it.
+    pub(crate) fn serves_account(&self, sid: &str) -> bool {
+        self.accounts.is_empty() || self.accounts.iter().any(|account| account == sid)
+    }
+
+    /// Whether it may vouch for this address, which is in lower case.
+    pub(crate) fn serves_address(&self, email: &str) -> bool {
+        let host = email.rsplit('@').next().unwrap_or_default();
+        self.domains.is_empty() || self.domains.iter().any(|domain| domain.to_lowercase() == host)
     }
 
     /// The password; none where the provider wants none.
@@ -69,6 +86,11 @@ impl OidcProvider {
         let is_here = matches!(self.issuer.host_str(), Some("localhost" | "127.0.0.1" | "[::1]"));
         if self.issuer.scheme() != "https" && !(self.issuer.scheme() == "http" && is_here) {
             return Some(("issuer", "expected an https:// URL".to_owned()));
+        }
+        let is_domain = |text: &str| !text.is_empty() && !text.contains(['@', '*', '/', ' ']);
+        if let Some(found) = self.domains.iter().find(|domain| !is_domain(domain)) {
+            let problem = format!("expected domains such as example.com, found {found:?}");
+            return Some(("domains", problem));
         }
         let ways = [
             self.client_secret.is_some(),
