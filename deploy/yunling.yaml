@@ -196,9 +196,11 @@ recordings:
   #   bucket: call-recordings
   #   region: us-east-1                # what requests are signed for
   #   prefix: ""                       # what names begin with, such as "yunling/"
-  #   path_style: true                 # false: the bucket stands before the host
+  #   path_style: true                 # false: the bucket is in the host name (the default for OSS and COS)
   #   access_key: "…"
   #   secret_key_file: ./s3-secret
+  #   # A temporary key also needs session_token or session_token_env. For a key that rotates, give
+  #   # only credentials_file (docs/OBJECT-STORE.md).
   # How long they are kept, days, where the application does not say (recording_keep_days). Then the
   # file is deleted; what is known of it stays.
   keep_days: 180

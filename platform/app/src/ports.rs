@@ -87,10 +87,10 @@ pub trait Objects: Send + Sync + 'static {
 /// Why an object store did not do what it was asked.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ObjectError {
-    /// It has no such file, or no such bucket; or the file to be put there is not here.
+    /// The bucket exists and has no such file, or the local file to upload is missing.
     #[error("there is no such file")]
     NotFound,
-    /// It cannot be reached, or it refuses.
+    /// It cannot be reached, refuses the request, or has no such bucket.
     #[error("{0}")]
     Unavailable(String),
 }

@@ -13,6 +13,7 @@ mod disk;
 mod echo;
 mod files;
 mod mail;
+mod object_store;
 mod oidc;
 mod ports;
 mod report;
@@ -46,6 +47,7 @@ pub(crate) async fn examine(config: &Path) -> Report {
     let urls = configured.as_ref().map(configuration::Configured::urls).unwrap_or_default();
     let dates = callbacks::look(&settings, &urls, &mut report).await;
     mail::look(&settings, &mut report).await;
+    object_store::look(&settings, &mut report).await;
     oidc::look(&settings, &mut report).await;
     clock_sync::look(&mut report).await;
     clock::look(&settings, &dates, &mut report).await;

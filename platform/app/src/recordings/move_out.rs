@@ -52,7 +52,7 @@ pub async fn move_out(app: &App, recording: &Recording) -> Result<bool, NotMoved
             note_missing(app, recording, &path).await?;
             return Ok(false);
         }
-        Err(ObjectError::NotFound) => return Err(NotMoved::Objects("no such bucket".to_owned())),
+        Err(error @ ObjectError::NotFound) => return Err(NotMoved::Objects(error.to_string())),
         Err(ObjectError::Unavailable(error)) => return Err(NotMoved::Objects(error)),
     }
     let (account, id) = (begun.account.clone(), begun.id.clone());

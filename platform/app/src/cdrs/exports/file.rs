@@ -158,7 +158,7 @@ async fn move_out(app: &App, export: &Export, path: &Path, octets: u64) -> Resul
     match objects.put(&object_key(export), path, octets).await {
         Ok(()) => Ok(true),
         Err(ObjectError::NotFound) => {
-            Err(Stopped::Objects("the object store has no such bucket".to_owned()))
+            Err(Stopped::Objects("the file to upload is missing".to_owned()))
         }
         Err(ObjectError::Unavailable(error)) => Err(Stopped::Objects(error)),
     }

@@ -50,10 +50,10 @@ pub struct ObjectStore {
     /// What names begin with, such as `yunling/`.
     #[serde(default)]
     pub prefix: String,
-    /// Whether the bucket stands in the path (`true`) or before the host.
-    #[serde(default = "yes")]
-    pub path_style: bool,
-    /// The key's public half.
+    /// Whether the bucket is in the path (`true`) or in the host name. Absent: by the endpoint.
+    pub path_style: Option<bool>,
+    /// The key's public half; empty with `credentials_file`.
+    #[serde(default)]
     pub access_key: String,
     /// Its secret half.
     pub secret_key: Option<Plain>,
@@ -61,14 +61,16 @@ pub struct ObjectStore {
     pub secret_key_file: Option<PathBuf>,
     /// The environment variable that holds the secret half.
     pub secret_key_env: Option<String>,
+    /// The session token of a temporary key.
+    pub session_token: Option<Plain>,
+    /// The environment variable that holds the session token.
+    pub session_token_env: Option<String>,
+    /// A file that holds the whole key, instead of the settings above. It is read for each request.
+    pub credentials_file: Option<PathBuf>,
 }
 
 fn usual_region() -> String {
     "us-east-1".to_owned()
-}
-
-fn yes() -> bool {
-    true
 }
 
 impl Default for Recordings {
@@ -97,10 +99,11 @@ impl Recordings {
 
     /// Where its files are, for a settings file in that folder.
     pub(super) fn place(&mut self, folder: &Path) {
-        if let Some(file) = self.s3.as_mut().and_then(|s3| s3.secret_key_file.as_mut())
-            && file.is_relative()
-        {
-            *file = folder.join(&file);
+        let Some(s3) = &mut self.s3 else { return };
+        for file in s3.secret_key_file.iter_mut().chain(&mut s3.credentials_file) {
+            if file.is_relative() {
+                *file = folder.join(&file);
+            }
         }
     }
 
@@ -118,6 +121,21 @@ impl Recordings {
         }
         let ways =
             [s3.secret_key.is_some(), s3.secret_key_file.is_some(), s3.secret_key_env.is_some()];
+        let tokens = [s3.session_token.is_some(), s3.session_token_env.is_some()];
+        if s3.credentials_file.is_some() {
+            let has_more =
+                !s3.access_key.is_empty() || ways.contains(&true) || tokens.contains(&true);
+            let expected =
+                "expected no access_key, secret_key or session_token with credentials_file";
+            return has_more.then(|| ("s3", expected.to_owned()));
+        }
+        if s3.access_key.is_empty() {
+            return Some(("s3", "expected access_key or credentials_file".to_owned()));
+        }
+        if tokens == [true, true] {
+            let expected = "expected only one of session_token and session_token_env";
+            return Some(("s3", expected.to_owned()));
+        }
         if ways.into_iter().filter(|given| *given).count() != 1 {
             let expected = "expected one of secret_key, secret_key_file and secret_key_env";
             return Some(("s3", expected.to_owned()));
@@ -127,6 +145,33 @@ impl Recordings {
 }
 
 impl ObjectStore {
+    /// Whether the bucket goes in the path. By default it does, except on Aliyun OSS and Tencent
+    /// COS, which require it in the host name.
+    pub fn is_path_style(&self) -> bool {
+        let labels: Vec<&str> = self.endpoint.host_str().unwrap_or_default().split('.').collect();
+        // Service endpoints only: a host that already names the bucket must not get it twice.
+        let needs_host = match labels[..] {
+            [service, "aliyuncs", "com"] | ["s3", service, "aliyuncs", "com"] => {
+                service.starts_with("oss")
+            }
+            ["cos" | "cos-internal", _, "myqcloud", "com"]
+            | ["cos" | "cos-internal", _, "tencentcos", "cn"] => true,
+            _ => false,
+        };
+        self.path_style.unwrap_or(!needs_host)
+    }
+
+    /// The session token, if the key is temporary.
+    ///
+    /// # Errors
+    /// The environment variable is not set.
+    pub fn token(&self, env: &dyn Fn(&str) -> Option<String>) -> Result<Option<Plain>, String> {
+        let Some(name) = &self.session_token_env else { return Ok(self.session_token.clone()) };
+        env(name).map(|token| Some(Plain::new(token))).ok_or_else(|| {
+            format!("recordings.s3.session_token_env: the environment has no variable {name:?}")
+        })
+    }
+
     /// The secret half of the key.
     ///
     /// # Errors
@@ -176,17 +221,41 @@ mod tests {
     }
 
     #[test]
+    fn only_oss_and_cos_default_to_the_bucket_in_the_host_name() {
+        for (host, more, expected) in [
+            ("oss-cn-hangzhou.aliyuncs.com", "", false),
+            ("s3.oss-cn-hangzhou-internal.aliyuncs.com", "", false),
+            ("cos.ap-guangzhou.myqcloud.com", "", false),
+            ("cos.ap-guangzhou.myqcloud.com", ", path_style: true", true),
+            ("calls.oss-cn-hangzhou.aliyuncs.com", "", true),
+            ("s3.eu-west-1.amazonaws.com", "", true),
+            ("minio:9000", "", true),
+            ("minio:9000", ", path_style: false", false),
+        ] {
+            let text = format!(
+                "recordings: {{ store: s3, s3: {{ endpoint: \"https://{host}\", bucket: calls, \
+                 credentials_file: key{more} }} }}\n"
+            );
+            let s3 = read(&text).unwrap().recordings.s3.unwrap();
+            assert_eq!(s3.is_path_style(), expected, "{host}{more}");
+            assert_eq!(s3.credentials_file.unwrap(), Path::new("/etc/yunling/key"));
+        }
+    }
+
+    #[test]
     fn an_object_store_is_whole_or_refused_with_its_key() {
         let whole = "recordings: { store: s3, s3: { endpoint: \"https://s3.example.com\", \
                      bucket: calls, access_key: AK, secret_key: SK } }\n";
         let settings = read(whole).unwrap().recordings;
         let s3 = settings.objects().unwrap();
-        assert_eq!((s3.region.as_str(), s3.path_style), ("us-east-1", true));
+        assert_eq!((s3.region.as_str(), s3.is_path_style()), ("us-east-1", true));
         assert_eq!(s3.secret(&|_| None).unwrap().expose(), "SK");
         assert!(!format!("{settings:?}").contains("SK"), "secrets are never shown");
         for (text, said) in [
             ("recordings: { store: s3 }\n", "expected endpoint, bucket"),
             (&whole.replace(", secret_key: SK", ""), "expected one of secret_key"),
+            (&whole.replace("access_key: AK, ", ""), "expected access_key or credentials_file"),
+            (&whole.replace("secret_key: SK", "credentials_file: k"), "expected no access_key"),
             (&whole.replace("https://s3", "ftp://s3"), "http:// or https://"),
             (&whole.replace("store: s3", "store: tape"), "recordings.store"),
             ("recordings: { link_s: 5 }\n", "expected 60 to"),

@@ -1,0 +1,116 @@
+//! The S3 object store for recordings and exports.
+
+mod credentials;
+mod delete;
+#[cfg(test)]
+pub(crate) mod mock;
+mod request;
+#[cfg(test)]
+mod tests;
+mod upload;
+mod xml;
+
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context as _, anyhow};
+use futures_util::TryStreamExt as _;
+use reqwest::{Client, ClientBuilder, StatusCode};
+use rusty_s3::{Bucket, Method, UrlStyle};
+use tokio_util::io::StreamReader;
+use yunling_app::config::settings::ObjectStore;
+use yunling_app::ports::{Bytes, Coming, ObjectError, Objects};
+
+use credentials::CredentialSource;
+pub(crate) use delete::Deletion;
+use request::Request;
+
+/// How long a connection may take.
+const CONNECTS_WITHIN: Duration = Duration::from_secs(5);
+/// How long the store may be silent.
+const SILENT: Duration = Duration::from_secs(30);
+/// How long the upload of one part may take.
+const UPLOADED_WITHIN: Duration = Duration::from_secs(30 * 60);
+/// Larger files are uploaded in parts of this size. An upload holds one part in memory.
+const PART_BYTES: u64 = 16 * 1024 * 1024;
+
+/// A bucket.
+pub(crate) struct S3 {
+    client: Client,
+    uploads: Client,
+    bucket: Bucket,
+    credentials: CredentialSource,
+    prefix: String,
+    part_bytes: u64,
+}
+
+impl S3 {
+    /// The store that the settings name. Nothing is sent yet.
+    ///
+    /// # Errors
+    /// The credentials cannot be read, or the endpoint and bucket form no URL.
+    pub(crate) fn new(settings: &ObjectStore) -> anyhow::Result<Self> {
+        let credentials =
+            CredentialSource::new(settings).map_err(|problem| anyhow!("{problem}"))?;
+        let style = if settings.is_path_style() { UrlStyle::Path } else { UrlStyle::VirtualHost };
+        let (endpoint, name) = (settings.endpoint.0.clone(), settings.bucket.clone());
+        let bucket = Bucket::new(endpoint, style, name, settings.region.clone())
+            .context("recordings.s3: endpoint and bucket make no address")?;
+        let built = |client: ClientBuilder| {
+            let client = client.connect_timeout(CONNECTS_WITHIN);
+            let client = client.redirect(reqwest::redirect::Policy::none());
+            client.build().context("recordings.s3: no HTTP client")
+        };
+        let client = built(Client::builder().read_timeout(SILENT))?;
+        // An upload's silence lasts until its end, so it has its own patience.
+        let uploads = built(Client::builder().timeout(UPLOADED_WITHIN))?;
+        let prefix = settings.prefix.clone();
+        Ok(Self { client, uploads, bucket, credentials, prefix, part_bytes: PART_BYTES })
+    }
+
+    fn name(&self, key: &str) -> String {
+        format!("{}{key}", self.prefix)
+    }
+
+    fn request(&self, method: Method, key: &str) -> Request {
+        Request::new(method, self.bucket.object_url(&self.name(key)))
+    }
+}
+
+impl Objects for S3 {
+    fn put<'a>(&'a self, key: &'a str, file: &'a Path, octets: u64) -> Coming<'a, ()> {
+        Box::pin(self.upload(key, file, octets))
+    }
+
+    fn get<'a>(&'a self, key: &'a str, part: Option<(u64, u64)>) -> Coming<'a, Bytes> {
+        Box::pin(async move {
+            let response = self.send(self.request(Method::Get, key).range(part)).await?;
+            if part.is_some() && response.status() != StatusCode::PARTIAL_CONTENT {
+                let problem = "the store ignored the Range header".to_owned();
+                return Err(ObjectError::Unavailable(problem));
+            }
+            // The URL carries the signature.
+            let stream =
+                response.bytes_stream().map_err(|error| std::io::Error::other(error.without_url()));
+            Ok(Box::pin(StreamReader::new(stream)) as Bytes)
+        })
+    }
+
+    fn delete<'a>(&'a self, key: &'a str) -> Coming<'a, ()> {
+        Box::pin(async move {
+            match self.delete_object(key).await? {
+                Deletion::Complete => Ok(()),
+                Deletion::Hidden => {
+                    tracing::warn!(
+                        key,
+                        "a deleted file remains in the versioned bucket: allow s3:ListBucketVersions and s3:DeleteObjectVersion, or add a lifecycle rule that expires noncurrent versions"
+                    );
+                    Ok(())
+                }
+                Deletion::Retained(cause) => Err(ObjectError::Unavailable(format!(
+                    "a stored version cannot be deleted (check s3:DeleteObjectVersion and Object Lock): {cause}"
+                ))),
+            }
+        })
+    }
+}
