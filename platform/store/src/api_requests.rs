@@ -1,6 +1,6 @@
 //! The log of the requests that accounts' programs make. Written in bulk, beside the requests.
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, EntityTrait, QueryFilter,
+    ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, DbBackend, EntityTrait, QueryFilter,
     QueryOrder, QuerySelect, sea_query::OnConflict,
 };
 use yunling_domain::{AccountId, Micros};
@@ -94,13 +94,15 @@ impl ApiRequestFilter {
                 || self.code.is_some())
     }
 
-    fn conditions(&self) -> Condition {
+    fn conditions(&self, backend: DbBackend) -> Condition {
         let code = self.code.as_deref().map(|code| {
             Condition::any().add(Column::Code.eq(code)).add(Column::ErrorCode.eq(code))
         });
         let status = self.status.map(|status| i16::try_from(status).unwrap_or(i16::MAX));
         Condition::all()
-            .add_option(self.path.as_deref().map(|path| Column::Path.starts_with(path)))
+            .add_option(
+                self.path.as_deref().map(|path| compare::starts_with(backend, Column::Path, path)),
+            )
             .add_option(self.method.as_deref().map(|method| Column::Method.eq(method)))
             .add_option(status.map(|status| Column::Status.eq(status)))
             .add_option(code)
@@ -145,7 +147,11 @@ pub async fn list(
     if let Some(last) = &last_scanned {
         find = find.filter(compare::down_to(Column::At, last.at, Column::Id, last.id.as_str()));
     }
-    let rows = find.filter(filter.conditions()).limit(page.rows() + 1).all(connection).await?;
+    let rows = find
+        .filter(filter.conditions(connection.get_database_backend()))
+        .limit(page.rows() + 1)
+        .all(connection)
+        .await?;
     let rows = rows.into_iter().map(ApiRequest::from).collect();
     let found = Page::cut(rows, page, |row: &ApiRequest| Cursor { at: row.at, id: row.id.clone() });
     Ok(Page { next: found.next.or(last_scanned), rows: found.rows })

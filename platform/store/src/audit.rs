@@ -121,14 +121,15 @@ async fn read(
     page: &PageRequest,
 ) -> Result<Page<Logged>, StoreError> {
     let mut find = among.filter(compare::within(Column::At, filter.at));
+    let backend = connection.get_database_backend();
     if let Some(who) = &filter.who {
-        find = find.filter(Column::Who.contains(who.as_str()));
+        find = find.filter(compare::contains(backend, Column::Who, who));
     }
     if let Some(action) = &filter.action {
-        find = find.filter(Column::Action.starts_with(action.as_str()));
+        find = find.filter(compare::starts_with(backend, Column::Action, action));
     }
     if let Some(object) = &filter.object {
-        find = find.filter(Column::Object.starts_with(object.as_str()));
+        find = find.filter(compare::starts_with(backend, Column::Object, object));
     }
     if let Some(cursor) = &page.after {
         let id: i64 = cursor.id.parse().map_err(|_| StoreError::BadCursor)?;

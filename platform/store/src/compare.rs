@@ -1,7 +1,7 @@
 //! Conditions that several lists share.
 use sea_orm::{
-    ColumnTrait, Condition, Value,
-    sea_query::{BinOper, Expr, ExprTrait, SimpleExpr},
+    ColumnTrait, Condition, DbBackend, Value,
+    sea_query::{BinOper, Expr, ExprTrait, LikeExpr, SimpleExpr},
 };
 use yunling_domain::Micros;
 
@@ -45,6 +45,30 @@ pub(crate) fn these<'k, C: ColumnTrait>(
     account: &str,
 ) -> Condition {
     Condition::all().add(key.is_in(keys)).add(besides(column, account))
+}
+
+/// Rows whose column starts with this text. Both databases ignore the case of ASCII letters only.
+pub(crate) fn starts_with(backend: DbBackend, column: impl ColumnTrait, text: &str) -> SimpleExpr {
+    like(backend, column.as_str(), format!("{}%", literal(text)))
+}
+
+/// Rows whose column contains this text, by the same rule.
+pub(crate) fn contains(backend: DbBackend, column: impl ColumnTrait, text: &str) -> SimpleExpr {
+    like(backend, column.as_str(), format!("%{}%", literal(text)))
+}
+
+fn like(backend: DbBackend, column: &str, pattern: String) -> SimpleExpr {
+    let collation = if backend == DbBackend::Postgres { " COLLATE \"C\"" } else { "" };
+    Expr::cust(format!("lower(\"{column}\"{collation})")).like(LikeExpr::new(pattern).escape('!'))
+}
+
+/// A pattern that matches only this text, in lower case.
+fn literal(text: &str) -> String {
+    let lower = text.to_ascii_lowercase();
+    let escaped = lower
+        .chars()
+        .flat_map(|c| matches!(c, '!' | '%' | '_').then_some('!').into_iter().chain([c]));
+    escaped.collect()
 }
 
 /// Rows of a time range.

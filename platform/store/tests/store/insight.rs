@@ -4,6 +4,7 @@ use yunling_store::{
     Cursor, PageRequest, TimeRange,
     api_requests::{self, ApiRequest, ApiRequestFilter},
     attempts::{self, Load, finish_attempt},
+    audit::{self, AuditEntry, AuditFilter},
     call_counts::{self, CallCount, QUARTER_US, platform_side::add_up},
 };
 
@@ -121,6 +122,9 @@ async fn requests_are_logged_once_found_and_expired() {
     let some = |text: &str| Some(text.to_owned());
     for (filter, count) in [
         (ApiRequestFilter { path: some("/Accounts/a/Voice"), ..any() }, 2),
+        (ApiRequestFilter { path: some("/accounts/A/"), ..any() }, 2),
+        (ApiRequestFilter { path: some("/Accounts/_/"), ..any() }, 0),
+        (ApiRequestFilter { path: some("%Voice"), ..any() }, 0),
         (ApiRequestFilter { path: some("/api"), ..any() }, 0),
         (ApiRequestFilter { code: some("12001"), method: some("POST"), ..any() }, 2),
         (ApiRequestFilter { code: some("-4"), status: Some(500), ..any() }, 0),
@@ -153,4 +157,32 @@ async fn requests_are_logged_once_found_and_expired() {
     assert!(pages[0].is_empty() && pages.len() <= 3, "{pages:?}");
     let until = NOON.plus_ms(2);
     assert_eq!(write!(store, |tx| api_requests::platform_side::purge(tx, until, 500)).unwrap(), 3);
+}
+
+#[tokio::test]
+async fn audit_filters_ignore_ascii_case_and_have_no_wildcards() {
+    let database = TestDatabase::fresh().await;
+    let (store, owner) = (&database.store, AccountId::new("a"));
+    let entry = AuditEntry {
+        at: NOON,
+        account: owner.clone(),
+        who: "key Émile 100%!\\".to_owned(),
+        action: "api_key.mint".to_owned(),
+        object: "Key/1".to_owned(),
+        detail: serde_json::json!({}),
+    };
+    write!(store, |tx| audit::append(tx, &entry)).unwrap();
+    let (any, some) = (AuditFilter::default, |text: &str| Some(text.to_owned()));
+    for (filter, count) in [
+        (AuditFilter { who: some("ÉMILE 100%!\\"), ..any() }, 1),
+        (AuditFilter { who: some("émile"), ..any() }, 0),
+        (AuditFilter { who: some("key%100"), ..any() }, 0),
+        (AuditFilter { action: some("API_KEY"), ..any() }, 1),
+        (AuditFilter { action: some("api_key_"), ..any() }, 0),
+        (AuditFilter { object: some("key/"), ..any() }, 1),
+    ] {
+        let page = PageRequest { after: None, limit: 10 };
+        let found = audit::search(store.reader(), &owner, &filter, &page).await.unwrap();
+        assert_eq!(found.rows.len(), count, "{filter:?}");
+    }
 }
