@@ -3,7 +3,9 @@
 use std::time::{Duration, Instant};
 
 use yunling_app::config::settings::{Migration, Settings};
-use yunling_store::{Migrate, OpenOptions, Store};
+use yunling_store::prerequisites::Unmet;
+use yunling_store::{Migrate, OpenOptions, Store, StoreError};
+use yunling_workers::tables;
 
 use super::report::{Report, both};
 
@@ -19,6 +21,25 @@ pub(super) fn options() -> OpenOptions {
 
 pub(super) async fn look(settings: &Settings, report: &mut Report) {
     let url = &settings.database.url;
+    // First, because missing rights can keep the schema from being read. Errors recur below.
+    let unmet = match tokio::time::timeout(PATIENCE, Store::unmet(url)).await {
+        Ok(Ok(unmet)) => unmet,
+        Ok(Err(_)) | Err(_) => Unmet::default(),
+    };
+    if let Some(encoding) = &unmet.encoding {
+        report.fail(
+            "database_encoding",
+            both!(
+                "数据库编码为 {encoding}，应为 UTF8",
+                "the encoding is {encoding}, expected UTF8"
+            ),
+            both!(
+                "新建 UTF8 数据库；已有数据请先备份，再恢复到新库",
+                "create a UTF8 database; move existing data with backup and restore"
+            ),
+        );
+    }
+    judge_rights(&unmet.to_run, report);
     let state = match tokio::time::timeout(PATIENCE, Store::schema(url)).await {
         Ok(Ok(state)) => state,
         Ok(Err(error)) => {
@@ -44,21 +65,28 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
     let (applied, pending) = (state.applied.len(), state.pending.len());
     if applied == 0 {
         let found = both!("尚未创建，启动时建表", "not made yet; a start makes it");
-        judge_pending(settings, found, report);
+        judge_pending(settings, &unmet, found, report);
         return;
     }
     if pending > 0 {
         let found = both!("结构落后 {pending} 个迁移", "the schema is {pending} migrations behind");
-        judge_pending(settings, found, report);
+        judge_pending(settings, &unmet, found, report);
         return;
     }
-    report.ok(
-        "database",
-        both!(
-            "可连接，结构为最新（{applied} 个迁移）",
-            "reachable, schema up to date ({applied} migrations)"
-        ),
-    );
+    // A failure to read them shows as missing rights above, or as a failed write below.
+    if let Ok(pending @ 1..) = pending_job_migrations(url).await {
+        let found =
+            both!("任务表落后 {pending} 个迁移", "the job tables are {pending} migrations behind");
+        judge_pending(settings, &unmet, found, report);
+    } else {
+        report.ok(
+            "database",
+            both!(
+                "可连接，结构为最新（{applied} 个迁移）",
+                "reachable, schema up to date ({applied} migrations)"
+            ),
+        );
+    }
     match write_times(url).await {
         Ok([usual, slowest]) => {
             let found = both!(
@@ -86,9 +114,44 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
     }
 }
 
-fn judge_pending(settings: &Settings, found: super::Both, report: &mut Report) {
+/// Only PostgreSQL needs rights of its own for them.
+async fn pending_job_migrations(url: &str) -> Result<usize, StoreError> {
+    if url.starts_with("sqlite:") {
+        return Ok(0);
+    }
+    let store = Store::open(url, options()).await?;
+    let pending = tables::pending(&store).await;
+    store.close().await?;
+    pending
+}
+
+fn judge_rights(statements: &[String], report: &mut Report) {
+    if statements.is_empty() {
+        return;
+    }
+    let statements = statements.join("; ");
+    report.fail(
+        "database_rights",
+        both!("数据库账号缺少权限，或缺少扩展", "the role lacks rights, or extensions are missing"),
+        both!("请数据库管理员执行：{statements}", "have an administrator run: {statements}"),
+    );
+}
+
+fn judge_pending(settings: &Settings, unmet: &Unmet, found: super::Both, report: &mut Report) {
+    let owners = unmet.other_owners.join(", ");
     match settings.database.migrate {
-        Migration::Automatic => report.ok("database", found),
+        Migration::Automatic if owners.is_empty() => {
+            report.ok("database", found);
+            judge_rights(&unmet.to_migrate, report);
+        }
+        Migration::Automatic => report.fail(
+            "database",
+            found,
+            both!(
+                "以表的所有者（{owners}）身份执行 yunling migrate",
+                "run yunling migrate as the owner of the tables ({owners})"
+            ),
+        ),
         Migration::Manual => report.fail(
             "database",
             found,
@@ -100,7 +163,7 @@ fn judge_pending(settings: &Settings, found: super::Both, report: &mut Report) {
     }
 }
 
-async fn write_times(url: &str) -> Result<[Duration; 2], yunling_store::StoreError> {
+async fn write_times(url: &str) -> Result<[Duration; 2], StoreError> {
     let store = Store::open(url, options()).await?;
     let mut times = Vec::with_capacity(WRITES);
     let mut outcome = Ok(());

@@ -2,14 +2,14 @@ use std::{path::PathBuf, str::FromStr, time::Duration};
 
 use sea_orm::{DatabaseConnection, SqlxPostgresConnector, SqlxSqliteConnector};
 use sqlx::{
-    ConnectOptions, PgPool, SqliteConnection, SqlitePool,
+    AssertSqlSafe, ConnectOptions, PgConnection, PgPool, SqliteConnection, SqlitePool,
     postgres::{PgConnectOptions, PgListener, PgPoolOptions},
     sqlite::{SqliteConnectOptions, SqliteJournalMode, SqlitePoolOptions, SqliteSynchronous},
 };
 
 use yunling_domain::Micros;
 
-use crate::{StoreError, Unavailability, writer::Connector};
+use crate::{StoreError, Unavailability, postgres_url, writer::Connector};
 
 /// How the store is opened. The defaults suit one node.
 #[derive(Debug, Clone)]
@@ -106,12 +106,7 @@ impl Place {
         if url.starts_with("sqlite:") {
             Ok(Self::Sqlite(Box::new(SqlitePlace::of_url(url, options)?)))
         } else if url.starts_with("postgres:") || url.starts_with("postgresql:") {
-            let options =
-                PgConnectOptions::from_str(url).map_err(|error| StoreError::Configuration {
-                    what: format!("url: {error}"),
-                    expected: "postgres://user:password@host:port/database",
-                })?;
-            Ok(Self::Postgres(Box::new(options.disable_statement_logging())))
+            Ok(Self::Postgres(Box::new(postgres_url::options(url)?)))
         } else {
             Err(StoreError::Configuration {
                 what: format!("url {url:?}"),
@@ -241,24 +236,45 @@ pub(crate) enum Use {
     Migrate,
 }
 
+/// Appends the schemas of the job library's extensions to the search path, if they are not on it.
+const FIND_EXTENSIONS: &str = "SELECT set_config('search_path', concat_ws(', ', \
+    nullif(current_setting('search_path'), ''), string_agg(DISTINCT quote_ident(n.nspname), ', ')), false) \
+    FROM pg_extension e JOIN pg_namespace n ON n.oid = e.extnamespace \
+    WHERE e.extname IN ('hstore', 'pgcrypto') AND n.nspname <> ALL (current_schemas(true))";
+
 /// The server keeps these limits by itself: a process that is stopped in mid-transaction, or whose
 /// machine is gone, must not keep its rows from the others.
-fn limited(server: &PgConnectOptions, purpose: Use) -> PgConnectOptions {
-    let options = server.clone().application_name("yunling");
-    let limits = |limit_ms: u64| {
-        [
-            ("statement_timeout", limit_ms.to_string()),
-            ("lock_timeout", LOCK_TIMEOUT_MS.min(limit_ms).to_string()),
-            ("idle_in_transaction_session_timeout", (2 * limit_ms).to_string()),
-        ]
+fn limits(purpose: Use) -> String {
+    let timeouts = |limit_ms: u64| {
+        let (lock_ms, idle_ms) = (LOCK_TIMEOUT_MS.min(limit_ms), 2 * limit_ms);
+        format!(
+            "SET statement_timeout = {limit_ms}; SET lock_timeout = {lock_ms}; \
+             SET idle_in_transaction_session_timeout = {idle_ms};"
+        )
     };
     match purpose {
-        Use::Write { limit_ms } => options.options(limits(limit_ms)),
-        Use::Read { limit_ms } => {
-            options.options(limits(limit_ms)).options([("default_transaction_read_only", "on")])
-        }
-        Use::Migrate => options,
+        Use::Write { limit_ms } => timeouts(limit_ms),
+        Use::Read { limit_ms } => timeouts(limit_ms) + " SET default_transaction_read_only = on;",
+        Use::Migrate => String::new(),
     }
+}
+
+/// A pool that runs `setup` on each new connection. PgBouncer refuses or drops settings that are
+/// sent as startup parameters.
+fn pool_with(setup: String) -> PgPoolOptions {
+    let pool = PgPoolOptions::new().acquire_timeout(ACQUIRE_FROM_SERVER);
+    if setup.is_empty() {
+        return pool;
+    }
+    pool.after_connect(move |connection, _| Box::pin(set_up(connection, setup.clone())))
+}
+
+async fn set_up(connection: &mut PgConnection, setup: String) -> Result<(), sqlx::Error> {
+    sqlx::Executor::execute(connection, AssertSqlSafe(setup)).await.map(drop)
+}
+
+fn named(server: &PgConnectOptions) -> PgConnectOptions {
+    server.clone().application_name("yunling")
 }
 
 /// A pool on PostgreSQL.
@@ -267,10 +283,9 @@ pub(crate) async fn postgres(
     connections: u32,
     purpose: Use,
 ) -> Result<DatabaseConnection, StoreError> {
-    let pool: Result<PgPool, sqlx::Error> = PgPoolOptions::new()
+    let pool: Result<PgPool, sqlx::Error> = pool_with(limits(purpose))
         .max_connections(connections.max(1))
-        .acquire_timeout(ACQUIRE_FROM_SERVER)
-        .connect_with(limited(server, purpose))
+        .connect_with(named(server))
         .await;
     pool.map(SqlxPostgresConnector::from_sqlx_postgres_pool)
         .map_err(|error| StoreError::from_sqlx(&error))
@@ -278,10 +293,9 @@ pub(crate) async fn postgres(
 
 /// A pool for the job library, beside the writer.
 pub(crate) fn postgres_jobs(server: &PgConnectOptions, limit_ms: u64) -> PgPool {
-    PgPoolOptions::new()
+    pool_with(limits(Use::Write { limit_ms }) + FIND_EXTENSIONS)
         .max_connections(4)
-        .acquire_timeout(ACQUIRE_FROM_SERVER)
-        .connect_lazy_with(limited(server, Use::Write { limit_ms }))
+        .connect_lazy_with(named(server))
 }
 
 /// A connection to the server of a pool that hears what is notified on these channels.
@@ -291,11 +305,10 @@ pub(crate) async fn postgres_listener(
 ) -> Result<PgListener, StoreError> {
     let listening = async {
         // A pool for itself: it would keep one of the others' for ever.
-        let pool = PgPoolOptions::new()
+        let pool = PgPoolOptions::clone(beside.options())
             .max_connections(1)
             .idle_timeout(None)
             .max_lifetime(None)
-            .acquire_timeout(ACQUIRE_FROM_SERVER)
             .connect_with(PgConnectOptions::clone(&beside.connect_options()))
             .await?;
         let mut listener = PgListener::connect_with(&pool).await?;
@@ -311,16 +324,15 @@ pub(crate) async fn postgres_listener(
 
 /// One connection of a PostgreSQL writer, which finds out by itself when it is lost.
 pub(crate) fn postgres_connector(server: &PgConnectOptions, limit_ms: u64) -> Connector {
-    let options = limited(server, Use::Write { limit_ms });
+    let options = named(server);
     Connector::new(move || {
         let options = options.clone();
         Box::pin(async move {
-            let pool = PgPoolOptions::new()
+            let pool = pool_with(limits(Use::Write { limit_ms }))
                 .max_connections(1)
                 .idle_timeout(None)
                 .max_lifetime(None)
                 .test_before_acquire(false)
-                .acquire_timeout(ACQUIRE_FROM_SERVER)
                 .connect_with(options)
                 .await;
             pool.map(SqlxPostgresConnector::from_sqlx_postgres_pool)

@@ -1,12 +1,10 @@
 //! What stands where a backup is to be restored on PostgreSQL, by plain SQL: the schema there may be
 //! of any release, or half of one.
-use std::str::FromStr;
-
 use sea_orm::{DbBackend, QueryTrait};
-use sqlx::{ConnectOptions, Connection, PgConnection, postgres::PgConnectOptions};
+use sqlx::{ConnectOptions, Connection, PgConnection};
 use yunling_domain::{Micros, NodeNumber};
 
-use crate::{StoreError, backup};
+use crate::{StoreError, backup, postgres_url};
 
 /// The job library's schema. Everything in it is Yunling's.
 pub const JOB_SCHEMA: &str = "apalis";
@@ -104,13 +102,5 @@ pub fn settle_sql(hold: Option<(NodeNumber, Micros)>) -> String {
 }
 
 async fn connect(url: &str) -> Result<PgConnection, StoreError> {
-    let options = PgConnectOptions::from_str(url).map_err(|error| StoreError::Configuration {
-        what: format!("url: {error}"),
-        expected: "postgres://user:password@host:port/database",
-    })?;
-    options
-        .disable_statement_logging()
-        .connect()
-        .await
-        .map_err(|error| StoreError::from_sqlx(&error))
+    postgres_url::options(url)?.connect().await.map_err(|error| StoreError::from_sqlx(&error))
 }

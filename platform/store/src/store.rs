@@ -13,6 +13,7 @@ use yunling_domain::Micros;
 use crate::{
     Copies, Lane, Migrate, OpenOptions, SchemaState, StoreError, Writer, backup, migration,
     open::{self, Place, SqlitePlace, Use},
+    prerequisites::{self, Unmet},
     statistics,
     writer::{Queue, Tasks},
 };
@@ -108,6 +109,20 @@ impl Store {
             Place::Sqlite(place) => look(place.writer().await?).await,
             Place::Postgres(server) => look(open::postgres(&server, 1, Use::Migrate).await?).await,
         }
+    }
+
+    /// What a database or its role lacks. Makes and changes nothing.
+    ///
+    /// # Errors
+    /// [`StoreError::Configuration`], [`StoreError::Unavailable`].
+    pub async fn unmet(url: &str) -> Result<Unmet, StoreError> {
+        let Place::Postgres(server) = Place::of_url(url, &OpenOptions::default())? else {
+            return Ok(Unmet::default());
+        };
+        let connection = open::postgres(&server, 1, Use::Migrate).await?;
+        let unmet = prerequisites::check(&connection).await;
+        connection.close().await?;
+        unmet
     }
 
     /// Brings the schema up to date under the lock, as [`open`](Self::open) does, and no more.
@@ -257,6 +272,15 @@ async fn bring_up_to_date(
     options: &OpenOptions,
 ) -> Result<SchemaState, StoreError> {
     let state = migration::state(connection).await?;
+    if let Some(encoding) = prerequisites::wrong_encoding(connection).await? {
+        if state.applied.is_empty() {
+            return Err(StoreError::Configuration {
+                what: format!("the encoding is {encoding}"),
+                expected: "UTF8 (CREATE DATABASE … ENCODING 'UTF8' TEMPLATE template0)",
+            });
+        }
+        tracing::warn!(%encoding, "the database is not UTF8, so requests with Chinese text may fail: back it up and restore it into a UTF8 database");
+    }
     let Some(first) = state.pending.first() else { return Ok(state) };
     if options.migrate == Migrate::Manual {
         return Err(StoreError::Schema(format!(
@@ -268,6 +292,13 @@ async fn bring_up_to_date(
     if let (Some(place), Some(copies), false) = (place, &options.copies, state.applied.is_empty()) {
         backup::before_migration(place, copies, first).await?;
     }
-    migration::run(connection).await?;
+    if let Err(error) = migration::run(connection).await {
+        let advice =
+            if error.is_transient() { None } else { prerequisites::advice(connection).await };
+        return Err(match advice {
+            Some(advice) => StoreError::Schema(format!("{error}; {advice}")),
+            None => error,
+        });
+    }
     Ok(state)
 }

@@ -27,6 +27,7 @@ mod faults;
 mod inbound;
 mod media_library;
 mod otlp_traces;
+mod postgres_roles;
 mod postgres_survival;
 mod restore;
 mod sip_phones;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use apalis_postgres::{Config, PostgresStorage};
-use sqlx::PgPool;
+use sqlx::{AssertSqlSafe, PgPool, SqlSafeStr as _};
 use yunling_domain::Micros;
 
 use super::context::Keyed;
@@ -33,28 +33,48 @@ const WAITING: &str = "SELECT job_type, COUNT(*), \
     CAST(extract(epoch FROM MIN(run_at)) AS BIGINT) FROM apalis.jobs \
     WHERE status = 'Pending' AND run_at <= to_timestamp($1) GROUP BY job_type";
 
-/// Needs the right to make a schema and the extension `hstore` in this database.
+/// The statement with which the library's first migration creates its schema.
+const CREATE_SCHEMA: &str = "CREATE SCHEMA IF NOT EXISTS apalis;";
+
+/// Applies the library's migrations. Runs no DDL if they are all applied.
 pub(super) async fn migrate(pool: &PgPool) -> Result<(), String> {
-    PostgresStorage::migrations().run(pool).await.map_err(|error| {
-        format!(
-            "{error} (they need the extension hstore: its owner says `CREATE EXTENSION hstore` in \
-             this database, or `GRANT CREATE ON DATABASE … TO` this user)"
-        )
-    })
+    let mut migrator = PostgresStorage::migrations();
+    if applied(pool).await.map_err(|error| error.to_string())? == migrator.iter().count() {
+        return Ok(());
+    }
+    let schema = "SELECT EXISTS (SELECT 1 FROM pg_namespace WHERE nspname = 'apalis')";
+    let has_schema = sqlx::query_scalar::<_, bool>(schema).fetch_one(pool).await;
+    if has_schema.map_err(|error| error.to_string())? {
+        // IF NOT EXISTS needs CREATE on the database even when the schema exists. The stored
+        // checksums stay the library's own.
+        migrator.create_schemas.to_mut().clear();
+        for migration in migrator.migrations.to_mut() {
+            let sql = migration.sql.as_str().replace(CREATE_SCHEMA, "");
+            migration.sql = AssertSqlSafe(sql).into_sql_str();
+        }
+    }
+    migrator
+        .run(pool)
+        .await
+        .map_err(|error| format!("{error} (they need the extensions hstore and pgcrypto)"))
 }
 
 /// How many of the library's migrations are still to be applied.
 pub(super) async fn pending(pool: &PgPool) -> Result<usize, sqlx::Error> {
     let all = PostgresStorage::migrations().iter().count();
+    Ok(all.saturating_sub(applied(pool).await?))
+}
+
+async fn applied(pool: &PgPool) -> Result<usize, sqlx::Error> {
     let history = "SELECT to_regclass('apalis._sqlx_migrations') IS NOT NULL";
     if !sqlx::query_scalar::<_, bool>(history).fetch_one(pool).await? {
-        return Ok(all);
+        return Ok(0);
     }
     let applied: i64 =
         sqlx::query_scalar("SELECT COUNT(*) FROM apalis._sqlx_migrations WHERE success")
             .fetch_one(pool)
             .await?;
-    Ok(all.saturating_sub(usize::try_from(applied).unwrap_or_default()))
+    Ok(usize::try_from(applied).unwrap_or_default())
 }
 
 /// The queue of one kind of job.

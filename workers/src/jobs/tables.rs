@@ -1,6 +1,6 @@
 //! The job library's own tables, beside ours.
 
-use yunling_store::{JobPool, Store, StoreError, Unavailability};
+use yunling_store::{JobPool, Store, StoreError, Unavailability, prerequisites};
 
 use super::{on_postgres, on_sqlite};
 
@@ -13,7 +13,10 @@ pub async fn migrate(store: &Store) -> Result<(), StoreError> {
         JobPool::Sqlite(pool) => on_sqlite::migrate(pool).await,
         JobPool::Postgres(pool) => on_postgres::migrate(pool).await,
     };
-    migrated.map_err(|error| StoreError::Schema(format!("the job library's tables: {error}")))
+    let Err(error) = migrated else { return Ok(()) };
+    let advice = prerequisites::advice(store.reader()).await;
+    let advice = advice.map(|advice| format!("; {advice}")).unwrap_or_default();
+    Err(StoreError::Schema(format!("the job library's tables: {error}{advice}")))
 }
 
 /// How many changes of them are still to be applied.

@@ -118,8 +118,10 @@ pub(crate) async fn state(connection: &DatabaseConnection) -> Result<SchemaState
     if !SchemaManager::new(connection).has_table(HISTORY).await? {
         return Ok(SchemaState::absent());
     }
-    let applied = Migrator::get_migration_models(connection).await?;
-    SchemaState::of_history(applied.into_iter().map(|row| row.version).collect())
+    // The migrator's own query first creates the table, which a restricted role may not do.
+    let sql = format!("SELECT version FROM {HISTORY} ORDER BY version");
+    let applied: Vec<(String,)> = backend::query(connection, &sql, Vec::new()).await?;
+    SchemaState::of_history(applied.into_iter().map(|(version,)| version).collect())
 }
 
 /// Brings the schema up to date, in one transaction that also is the lock: of several processes

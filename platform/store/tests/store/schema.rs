@@ -211,3 +211,17 @@ async fn a_restore_knows_every_table() {
     let tables: Vec<String> = sqlx::query_scalar(sql).fetch_all(&pool).await.unwrap();
     assert_eq!(tables, yunling_store::restore_target::TABLES);
 }
+
+#[ignore = "needs PostgreSQL: the suite store_postgres runs it"]
+#[tokio::test]
+async fn limits_are_set_in_the_session_and_not_as_startup_parameters() {
+    let database = TestDatabase::fresh().await;
+    let set = "SELECT COUNT(*) FROM pg_settings WHERE source = 'session' AND (name, setting) IN (\
+               ('statement_timeout', '10000'), ('lock_timeout', '5000'), \
+               ('idle_in_transaction_session_timeout', '20000'), ('default_transaction_read_only', 'on'))";
+    assert_eq!(number(&database.store, set).await, 4);
+    // PgBouncer passes on only these.
+    let others = "SELECT COUNT(*) FROM pg_settings WHERE source = 'client' AND name NOT IN (\
+                  'application_name', 'client_encoding', 'DateStyle', 'TimeZone')";
+    assert_eq!(number(&database.store, others).await, 0);
+}
