@@ -63,6 +63,10 @@ http:
 #   server: "smtps://voice%40example.com:PASSWORD@smtp.example.com:465"
 #   # From whom mail comes.
 #   from: "Yunling <voice@example.com>"
+#   # true: send without TLS, to an internal relay. The server must be smtp://HOST:PORT, without a login.
+#   plaintext: false
+#   # Certificate authorities (PEM) to trust in addition to the system's. Makes TLS mandatory.
+#   ca_file: ./mail-ca.pem
 
 sip:
   # Required. One entry per transport and address: udp:ADDRESS:PORT, tcp:… or tls:…. Trunks over

@@ -125,7 +125,7 @@ impl Node {
             app.keep_recordings_in(Arc::new(S3::new(settings)?));
         }
         if let Some(settings) = &app.settings().mail {
-            app.send_mail_by(Arc::new(Smtp::new(settings)?));
+            app.send_mail_by(Arc::new(Smtp::new(settings, app.settings())?));
         }
 
         let stopping = CancellationToken::new();

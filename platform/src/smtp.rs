@@ -1,13 +1,16 @@
 //! Mail by SMTP, a connection for each letter: there are few.
 
 use std::net::IpAddr;
+use std::path::Path;
 
 use anyhow::{Context as _, anyhow};
 use lettre::message::{Mailbox, SinglePart};
 use lettre::transport::smtp;
+use lettre::transport::smtp::client::{Certificate, Tls, TlsParameters};
+use lettre::transport::smtp::extension::ClientId;
 use lettre::{Address, AsyncSmtpTransport, AsyncTransport as _, Message, Tokio1Executor};
-use url::Url;
-use yunling_app::config::settings::Mail;
+use url::{Host, Url};
+use yunling_app::config::settings::{Mail, Settings};
 use yunling_app::ports::{Letter, MailError, Mailer, Sending};
 
 /// A mail server, and as whom we write.
@@ -21,16 +24,31 @@ impl Smtp {
     ///
     /// # Errors
     /// The operator's: a secret that is not there, a sender whom no server knows.
-    pub(crate) fn new(settings: &Mail) -> anyhow::Result<Self> {
-        let server = settings
+    pub(crate) fn new(mail: &Mail, settings: &Settings) -> anyhow::Result<Self> {
+        let email = mail.from.email.as_str().parse::<Address>();
+        let name = mail.from.name.as_ref().map(ToString::to_string);
+        let from = Mailbox::new(name, email.context("mail.from: not an address for mail")?);
+        let mut url = mail
             .server(&|name| std::env::var(name).ok())
             .map_err(|problem| anyhow!("{problem}"))?;
-        let server = AsyncSmtpTransport::<Tokio1Executor>::from_url(secured(server).as_str())
-            .context("mail.server: cannot be used")?
-            .build::<Tokio1Executor>();
-        let email = settings.from.email.as_str().parse::<Address>();
-        let name = settings.from.name.as_ref().map(ToString::to_string);
-        let from = Mailbox::new(name, email.context("mail.from: not an address for mail")?);
+        if url.query().is_some() {
+            tracing::warn!("mail.server: the query is ignored; use mail.plaintext or mail.ca_file");
+            url.set_query(None);
+        }
+        let url = if mail.plaintext { url } else { secured(url) };
+        let mut server = AsyncSmtpTransport::<Tokio1Executor>::from_url(url.as_str())
+            .context("mail.server: cannot be used")?;
+        // lettre takes the URL's path as the greeting, if there is one.
+        if url.path().len() <= 1 {
+            server = server.hello_name(greeting(settings.http.public_url.as_deref(), &from.email));
+        }
+        if let Some(file) = &mail.ca_file {
+            let tls = trusting(file, url.host_str().unwrap_or_default())
+                .with_context(|| format!("mail.ca_file {}", file.display()))?;
+            let is_wrapped = url.scheme() == "smtps";
+            server = server.tls(if is_wrapped { Tls::Wrapper(tls) } else { Tls::Required(tls) });
+        }
+        let server = server.build::<Tokio1Executor>();
         Ok(Self { server, from })
     }
 
@@ -57,6 +75,25 @@ impl Smtp {
             .singlepart(SinglePart::plain(letter.text.expose().to_owned()))?;
         Ok(message)
     }
+}
+
+/// The name in `EHLO` (RFC 5321 §4.1.4). Some relays refuse lettre's default, `[127.0.0.1]`.
+fn greeting(public_url: Option<&Url>, sender: &Address) -> ClientId {
+    match public_url.and_then(Url::host) {
+        Some(Host::Domain(name)) if name != "localhost" => ClientId::Domain(name.to_owned()),
+        Some(Host::Ipv4(address)) if !address.is_loopback() => ClientId::Ipv4(address),
+        Some(Host::Ipv6(address)) if !address.is_loopback() => ClientId::Ipv6(address),
+        _ => ClientId::Domain(sender.domain().to_owned()),
+    }
+}
+
+/// TLS parameters that also trust the certificates in a PEM file.
+fn trusting(file: &Path, host: &str) -> anyhow::Result<TlsParameters> {
+    let pem = std::fs::read_to_string(file).context("cannot be read as PEM text")?;
+    // lettre accepts a file without any certificate.
+    anyhow::ensure!(pem.contains("-----BEGIN CERTIFICATE-----"), "expected a PEM certificate");
+    let authorities = Certificate::from_pem(pem.as_bytes())?;
+    Ok(TlsParameters::builder(host.to_owned()).add_root_certificate(authorities).build()?)
 }
 
 /// Says in the library's words how the connection is secured: by TLS from its beginning, or by STARTTLS
@@ -91,7 +128,104 @@ fn fault(error: &smtp::Error) -> MailError {
 #[cfg(test)]
 mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
+    use std::sync::Arc;
+
+    use tokio::io::{AsyncBufReadExt as _, AsyncRead, AsyncWrite, AsyncWriteExt as _, BufReader};
+    use tokio::net::TcpListener;
+    use tokio_rustls::TlsAcceptor;
+    use tokio_rustls::rustls::ServerConfig;
+    use tokio_rustls::rustls::crypto::aws_lc_rs::default_provider;
+    use tokio_rustls::rustls::pki_types::PrivatePkcs8KeyDer;
+
     use super::*;
+
+    fn client(mail: &str, folder: &Path) -> anyhow::Result<Smtp> {
+        let text = format!(
+            r#"
+node: "10000"
+data_dir: ./data
+database: {{ url: "sqlite://x.db" }}
+http: {{ listen: "127.0.0.1:8080", public_url: "https://voice.example.com/voice" }}
+sip: {{ listen: ["udp:127.0.0.1:5060"] }}
+rtp: {{ address: 127.0.0.1, ports: 20000-20999 }}
+mail: {{ {mail}, from: voice@example.com }}
+"#
+        );
+        let settings = Settings::from_text("yunling.yaml", &text, folder).unwrap();
+        Smtp::new(settings.mail.as_ref().unwrap(), &settings)
+    }
+
+    /// Accepts every command without offering STARTTLS, and returns the first one.
+    async fn first_command(stream: impl AsyncRead + AsyncWrite + Unpin) -> String {
+        let mut stream = BufReader::new(stream);
+        let (mut commands, mut reply) = (String::new(), "220 ready\r\n");
+        while stream.write_all(reply.as_bytes()).await.is_ok()
+            && stream.flush().await.is_ok()
+            && !commands.ends_with("QUIT\r\n")
+            && stream.read_line(&mut commands).await.is_ok_and(|count| count > 0)
+        {
+            reply = "250 ok\r\n";
+        }
+        commands.lines().next().unwrap_or_default().to_owned()
+    }
+
+    #[test]
+    fn the_greeting_is_never_a_loopback_address() {
+        let sender = "voice@example.com".parse::<Address>().unwrap();
+        for (public_url, expected) in [
+            ("https://voice.example.com:8443/voice", "voice.example.com"),
+            ("http://192.0.2.1", "[192.0.2.1]"),
+            ("http://[2001:db8::1]", "[IPv6:2001:db8::1]"),
+            ("http://127.0.0.1:8080", "example.com"),
+            ("", "example.com"),
+        ] {
+            let url = Url::parse(public_url).ok();
+            assert_eq!(greeting(url.as_ref(), &sender).to_string(), expected);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_plaintext_relay_is_greeted_with_the_public_host_or_the_urls_path() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap();
+        for (path, expected) in [("", "voice.example.com"), ("/mx.example.com", "mx.example.com")] {
+            let mail = format!("server: \"smtp://{address}{path}?tls=required\", plaintext: true");
+            let smtp = client(&mail, Path::new(".")).unwrap();
+            let relay = async { first_command(listener.accept().await.unwrap().0).await };
+            let (signed_in, command) = tokio::join!(Box::pin(smtp.sign_in()), relay);
+            assert_eq!((signed_in, command), (Ok(()), format!("EHLO {expected}")));
+        }
+    }
+
+    #[tokio::test]
+    async fn a_private_certificate_is_trusted_only_with_ca_file() {
+        let folder = tempfile::tempdir().unwrap();
+        let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+        std::fs::write(folder.path().join("ca.pem"), own.cert.pem()).unwrap();
+        std::fs::write(folder.path().join("empty.pem"), "").unwrap();
+        let key = PrivatePkcs8KeyDer::from(own.signing_key.serialize_der());
+        let config = ServerConfig::builder_with_provider(Arc::new(default_provider()))
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_no_client_auth()
+            .with_single_cert(vec![own.cert.der().clone()], key.into())
+            .unwrap();
+        let acceptor = TlsAcceptor::from(Arc::new(config));
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let server = format!("server: \"smtps://{}\"", listener.local_addr().unwrap());
+        tokio::spawn(async move {
+            while let Ok((stream, _)) = listener.accept().await {
+                if let Ok(stream) = acceptor.accept(stream).await {
+                    first_command(stream).await;
+                }
+            }
+        });
+        let with = |keys: &str| client(&format!("{server}{keys}"), folder.path());
+        assert!(with("").unwrap().sign_in().await.is_err());
+        assert_eq!(with(", ca_file: ca.pem").unwrap().sign_in().await, Ok(()));
+        let error = with(", ca_file: empty.pem").err().unwrap();
+        assert!(error.to_string().starts_with("mail.ca_file"), "{error:#}");
+    }
 
     #[test]
     fn only_what_stays_on_this_machine_goes_in_the_clear() {

@@ -14,7 +14,7 @@ const PATIENCE: Duration = Duration::from_secs(10);
 
 pub(super) async fn look(settings: &Settings, report: &mut Report) {
     let Some(mail) = &settings.mail else { return };
-    let smtp = match Smtp::new(mail) {
+    let smtp = match Smtp::new(mail, settings) {
         Ok(smtp) => smtp,
         Err(problem) => {
             report.fail(

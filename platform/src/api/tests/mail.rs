@@ -33,7 +33,8 @@ async fn open() -> (World, MailSink) {
         sink.address
     );
     let world = World::with_people_and(&settings).await;
-    let smtp = Smtp::new(world.app.settings().mail.as_ref().unwrap()).unwrap();
+    let smtp =
+        Smtp::new(world.app.settings().mail.as_ref().unwrap(), world.app.settings()).unwrap();
     world.app.send_mail_by(Arc::new(smtp));
     tokio::spawn(mail::keep(world.app.clone()));
     (world, sink)
@@ -64,7 +65,8 @@ async fn accept(world: &World, text: &str, password: &str) -> Got {
 #[tokio::test]
 async fn the_doctor_signs_in_and_sends_nothing() {
     let (world, sink) = open().await;
-    let smtp = Smtp::new(world.app.settings().mail.as_ref().unwrap()).unwrap();
+    let smtp =
+        Smtp::new(world.app.settings().mail.as_ref().unwrap(), world.app.settings()).unwrap();
     assert_eq!(smtp.sign_in().await, Ok(()));
     assert!(sink.is_empty());
 }

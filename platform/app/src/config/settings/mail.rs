@@ -17,6 +17,11 @@ pub struct Mail {
     pub server_env: Option<String>,
     /// From whom mail comes.
     pub from: Parsed<Sender>,
+    /// Whether to skip STARTTLS, for an internal relay that takes no login.
+    #[serde(default)]
+    pub plaintext: bool,
+    /// A PEM file of certificate authorities that are trusted in addition to the system's.
+    pub ca_file: Option<PathBuf>,
 }
 
 /// `Yunling <voice@example.com>`, or the address alone.
@@ -53,6 +58,21 @@ impl Mail {
     /// # Errors
     /// What the operator has to mend: the file or the variable that is not there or holds something else.
     pub fn server(&self, env: &dyn Fn(&str) -> Option<String>) -> Result<url::Url, String> {
+        let server = self.read_server(env)?;
+        match self.plaintext_conflict(&server) {
+            Some(problem) => Err(format!("mail.plaintext: {problem}")),
+            None => Ok(server),
+        }
+    }
+
+    /// A password must never cross the network unencrypted.
+    fn plaintext_conflict(&self, server: &url::Url) -> Option<&'static str> {
+        let has_login = !server.username().is_empty() || server.password().is_some();
+        (self.plaintext && (has_login || server.scheme() != "smtp"))
+            .then_some("expected a server of the form smtp://HOST:PORT, without user or password")
+    }
+
+    fn read_server(&self, env: &dyn Fn(&str) -> Option<String>) -> Result<url::Url, String> {
         if let Some(file) = &self.server_file {
             let text = std::fs::read_to_string(file).map_err(|error| {
                 format!("mail.server_file: {} cannot be read: {error}", file.display())
@@ -71,7 +91,7 @@ impl Mail {
 
     /// Where its files are, for a settings file in that folder.
     pub(super) fn place(&mut self, folder: &Path) {
-        if let Some(file) = self.server_file.as_mut().filter(|file| file.is_relative()) {
+        for file in [&mut self.server_file, &mut self.ca_file].into_iter().flatten() {
             *file = folder.join(&file);
         }
     }
@@ -83,8 +103,14 @@ impl Mail {
             let expected = "expected one of server, server_file and server_env";
             return Some(("server", expected.to_owned()));
         }
-        let problem = address(self.server.as_ref()?.expose()).err()?;
-        Some(("server", problem))
+        if self.plaintext && self.ca_file.is_some() {
+            let problem = "expected no ca_file with plaintext: true, which turns TLS off";
+            return Some(("ca_file", problem.to_owned()));
+        }
+        match address(self.server.as_ref()?.expose()) {
+            Ok(server) => Some(("plaintext", self.plaintext_conflict(&server)?.to_owned())),
+            Err(problem) => Some(("server", problem)),
+        }
     }
 }
 
@@ -115,6 +141,23 @@ mod tests {
         Settings::from_text("yunling.yaml", &text, Path::new("/etc/yunling"))
             .map(|settings| settings.mail.unwrap())
             .map_err(|error| error.to_string())
+    }
+
+    #[test]
+    fn plaintext_is_only_for_a_relay_without_login() {
+        let read = |keys: &str| read(&format!("{keys}, plaintext: true, from: a@example.com"));
+        assert!(read("server: \"smtp://relay\"").unwrap().server(&|_| None).is_ok());
+        for (keys, field) in [
+            ("server: \"smtp://us:hush@relay\"", "mail.plaintext"),
+            ("server: \"smtps://relay\"", "mail.plaintext"),
+            ("server: \"smtp://relay\", ca_file: ca.pem", "mail.ca_file"),
+        ] {
+            let error = read(keys).unwrap_err();
+            assert!(error.contains(field) && !error.contains("hush"), "{keys} gave {error}");
+        }
+        let from_env = read("server_env: X").unwrap();
+        let error = from_env.server(&|_| Some("smtp://us:hush@relay".to_owned())).unwrap_err();
+        assert!(error.starts_with("mail.plaintext"), "{error}");
     }
 
     #[test]
