@@ -1,7 +1,7 @@
 //! From where a request comes. Behind reverse proxies the peer is the proxy, and the client's address
 //! stands in `X-Forwarded-For`, which anybody can write: only what our own proxies have added counts.
 
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 
 use poem::Request;
 use poem::http::HeaderMap;
@@ -25,12 +25,21 @@ fn behind(peer: IpAddr, headers: &HeaderMap, proxies: &[Parsed<Cidr>]) -> IpAddr
     let told: Vec<&str> = lines.flat_map(|line| line.split(',')).map(str::trim).collect();
     let mut address = peer;
     for next in told.into_iter().rev() {
-        match next.parse::<IpAddr>() {
-            Ok(next) if is_ours(address) => address = next.to_canonical(),
+        match parse_entry(next) {
+            Some(next) if is_ours(address) => address = next.to_canonical(),
             _ => break,
         }
     }
     address
+}
+
+/// Some proxies, such as Azure Application Gateway, append the client's port.
+fn parse_entry(entry: &str) -> Option<IpAddr> {
+    if let Ok(socket) = entry.parse::<SocketAddr>() {
+        return Some(socket.ip());
+    }
+    let bare = entry.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
+    bare.unwrap_or(entry).parse().ok()
 }
 
 #[cfg(test)]
@@ -49,6 +58,11 @@ mod tests {
             ("127.0.0.1", "1.1.1.1, nonsense, 10.0.0.3", "10.0.0.3"),
             ("127.0.0.1", "", "127.0.0.1"),
             ("127.0.0.1", "2001:db8::1", "2001:db8::1"),
+            ("127.0.0.1", "203.0.113.7:51234, 10.0.0.3:443", "203.0.113.7"),
+            ("127.0.0.1", "[2001:db8::1]:51234", "2001:db8::1"),
+            ("127.0.0.1", "[2001:db8::1]", "2001:db8::1"),
+            ("127.0.0.1", "203.0.113.7:port", "127.0.0.1"),
+            ("192.0.2.1", "203.0.113.7:51234", "192.0.2.1"),
         ];
         for (peer, told, expected) in cases {
             let mut headers = HeaderMap::new();
