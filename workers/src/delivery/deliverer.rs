@@ -44,6 +44,8 @@ struct Ended {
     answered: Option<bool>,
     /// The endpoint and the time of the next attempt.
     due_again: Option<(i64, Micros)>,
+    /// The endpoint and the end of the pause that it asked for.
+    pause: Option<(i64, Micros)>,
 }
 
 /// The state of the task.
@@ -156,6 +158,7 @@ impl Deliverer {
     /// Some receivers' due deliveries. Gives the receiver behind which there are more.
     async fn window(&mut self) -> Result<Option<i64>, StoreError> {
         let now = self.app.clock().now();
+        self.lanes.resume(now);
         let wanted = Due {
             now,
             per_endpoint: WINDOW_PER_ENDPOINT,
@@ -234,7 +237,10 @@ impl Deliverer {
             Ok((task, ended)) => {
                 self.tasks.remove(&task);
                 self.lanes.leave(&ended.id, ended.answered);
-                if let Some((endpoint, at)) = ended.due_again {
+                if let Some((endpoint, until)) = ended.pause {
+                    self.lanes.pause(endpoint, until);
+                }
+                for (endpoint, at) in ended.due_again.into_iter().chain(ended.pause) {
                     self.wakes.add(endpoint, at, self.app.clock().now());
                 }
             }
@@ -306,7 +312,7 @@ async fn attempt(by: Means, mut delivery: Delivery) -> Ended {
     if let Err(error) = current_url::follow(&app, &mut delivery).await {
         let id = delivery.caused.id;
         tracing::warn!(delivery = id, %error, "failed to store a callback's new URL; it will be retried");
-        return Ended { id, answered: None, due_again: None };
+        return Ended { id, answered: None, due_again: None, pause: None };
     }
     let directory = app.directory();
     let application = directory.application(&delivery.account, &delivery.caused.application);
@@ -331,9 +337,13 @@ async fn attempt(by: Means, mut delivery: Delivery) -> Ended {
     if written.is_ok() && next == Next::Disable {
         hold_back_address(&app, &record.delivery).await;
     }
+    let status = record.attempt.status;
+    let pause_ms = schedule::pause_ms(status, retry_after_ms);
     Ended {
         id: record.delivery.caused.id,
-        answered: (outcome != Outcome::Unsigned).then_some(report.answered),
+        answered: (outcome != Outcome::Unsigned)
+            .then_some(report.answered && !schedule::is_overload(status)),
+        pause: pause_ms.map(|ms| (record.delivery.endpoint_id, ended_at.plus_ms(ms))),
         due_again: written.ok().flatten().map(|at| (record.delivery.endpoint_id, at)),
     }
 }

@@ -6,11 +6,13 @@
 use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet, VecDeque};
 
-use yunling_domain::{AccountId, ConversationId};
+use yunling_domain::{AccountId, ConversationId, Micros};
 use yunling_store::deliveries::Delivery;
 
 /// Idle lanes that are remembered only because their receivers did not answer.
 const SUSPECTS_KEPT: usize = 10_000;
+/// Lanes that can be paused at once. Further ones are only narrowed.
+const MAX_PAUSED: usize = 1_000;
 
 /// How many deliveries may be in flight.
 #[derive(Debug, Clone, Copy)]
@@ -33,13 +35,15 @@ pub(crate) struct Lanes {
     /// Conversations with a first attempt in flight, by endpoint: a dead receiver of call records
     /// does not hold up another's status events.
     heads: HashSet<(i64, ConversationId)>,
+    /// Endpoints that asked us to slow down, and when their pause ends.
+    paused: HashMap<i64, Micros>,
 }
 
 #[derive(Debug, Default, Clone, Copy)]
 struct Lane {
     in_flight: usize,
-    /// The receiver did not answer the last time. It gets one delivery at a time, and all such
-    /// receivers together at most half of the whole, until it answers.
+    /// The receiver's last attempt got no answer, or an overload status. It gets one delivery at a
+    /// time, and all such receivers together at most half of the whole, until it answers normally.
     suspect: bool,
 }
 
@@ -67,6 +71,7 @@ impl Lanes {
             accounts: HashMap::new(),
             in_flight: HashMap::new(),
             heads: HashSet::new(),
+            paused: HashMap::new(),
         }
     }
 
@@ -91,7 +96,23 @@ impl Lanes {
         let full = self.lanes.iter().filter(|(_, lane)| {
             lane.in_flight >= self.width(**lane) || (lane.suspect && suspects_full)
         });
-        full.map(|(endpoint, _)| *endpoint).collect()
+        let full = full.map(|(endpoint, _)| *endpoint);
+        let full = full.filter(|endpoint| !self.paused.contains_key(endpoint));
+        full.chain(self.paused.keys().copied()).collect()
+    }
+
+    /// Starts nothing for an endpoint before `until`.
+    pub(crate) fn pause(&mut self, endpoint: i64, until: Micros) {
+        if let Some(end) = self.paused.get_mut(&endpoint) {
+            *end = until.max(*end);
+        } else if self.paused.len() < MAX_PAUSED {
+            self.paused.insert(endpoint, until);
+        }
+    }
+
+    /// Ends the pauses that have run out.
+    pub(crate) fn resume(&mut self, now: Micros) {
+        self.paused.retain(|_, until| *until > now);
     }
 
     /// Accounts that can take nothing now.
@@ -151,7 +172,8 @@ impl Lanes {
                     || self.suspects_of(&delivery.account) >= self.account_suspects_limit());
             let account_full = self.seats_of(&delivery.account) >= self.account_limit();
             let lane_full = lane.in_flight >= self.width(lane) || suspects_full;
-            if !self.has_room() || account_full || lane_full {
+            if !self.has_room() || account_full || lane_full || self.paused.contains_key(&endpoint)
+            {
                 *others_wait = true;
                 return None;
             }
@@ -173,8 +195,8 @@ impl Lanes {
         self.in_flight.insert(delivery.caused.id.clone(), Seat { endpoint, account, head_of });
     }
 
-    /// Gives a seat back. `answered` tells whether the receiver answered; none where it was not
-    /// asked.
+    /// Gives a seat back. `answered` tells whether the receiver answered and is not
+    /// overloaded; none where it was not asked.
     pub(crate) fn leave(&mut self, id: &str, answered: Option<bool>) {
         let Some(seat) = self.in_flight.remove(id) else { return };
         if let Some(conversation) = seat.head_of {

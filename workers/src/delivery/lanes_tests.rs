@@ -150,3 +150,19 @@ fn nothing_is_remembered_of_healthy_idle_lanes() {
     assert!(lanes.accounts.is_empty());
     assert_eq!(lanes.lanes.keys().copied().collect::<Vec<_>>(), [2]);
 }
+
+#[test]
+fn a_paused_lane_takes_nothing_and_resumes_one_at_a_time() {
+    let mut lanes = lanes(8, 4);
+    lanes.pick(plain(&[("a1", 1)]));
+    lanes.leave("a1", Some(false));
+    lanes.pause(1, Micros(200));
+    lanes.pause(1, Micros(100));
+    lanes.resume(Micros(199));
+    assert_eq!(lanes.full(), [1]);
+    assert_eq!(ids(&lanes.pick(plain(&[("a2", 1), ("b1", 2)]))), ["b1"]);
+    lanes.resume(Micros(200));
+    assert_eq!(ids(&lanes.pick(plain(&[("a2", 1), ("a3", 1)]))), ["a2"]);
+    lanes.leave("a2", Some(true));
+    assert_eq!(ids(&lanes.pick(plain(&[("a3", 1), ("a4", 1)]))), ["a3", "a4"]);
+}

@@ -12,6 +12,10 @@ const UNSIGNED_MS: i64 = 60_000;
 /// Waits are prolonged by this part at most, so that a receiver that comes back is not met by all
 /// its callbacks in one instant.
 pub(crate) const JITTER_PER_MILLE: u16 = 100;
+/// The pause after a 429 without `Retry-After`.
+const DEFAULT_PAUSE_MS: i64 = 1_000;
+/// A pause holds back every URL of a receiver, so it is capped far below a single retry.
+const LONGEST_PAUSE_MS: i64 = 5 * 60_000;
 
 /// How one attempt came out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -75,6 +79,18 @@ pub(crate) fn next(
     Next::After(wait_ms + wait_ms * jitter / 1_000)
 }
 
+/// Whether a status asks the sender to slow down, according to Standard Webhooks.
+pub(crate) fn is_overload(status: Option<u16>) -> bool {
+    matches!(status, Some(429 | 502 | 504))
+}
+
+/// How long nothing more is sent to a receiver that answered with this status.
+pub(crate) fn pause_ms(status: Option<u16>, retry_after_ms: Option<i64>) -> Option<i64> {
+    let asked_ms = retry_after_ms.filter(|ms| *ms > 0 && is_overload(status));
+    let default_ms = (status == Some(429)).then_some(DEFAULT_PAUSE_MS);
+    asked_ms.or(default_ms).map(|ms| ms.min(LONGEST_PAUSE_MS))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -115,6 +131,20 @@ mod tests {
         for (tries, outcome, retry_after, jitter, expected) in cases {
             let found = next(tries, false, outcome, retry_after, jitter);
             assert_eq!(found, expected, "{tries} {outcome:?} {retry_after:?} {jitter}");
+        }
+    }
+
+    #[test]
+    fn only_overload_statuses_pause_a_receiver() {
+        for (status, retry_after_ms, expected) in [
+            (429, Some(120_000), Some(120_000)),
+            (429, Some(HOUR), Some(300_000)),
+            (429, None, Some(1_000)),
+            (502, Some(2_000), Some(2_000)),
+            (504, None, None),
+            (500, Some(2_000), None),
+        ] {
+            assert_eq!(pause_ms(Some(status), retry_after_ms), expected, "{status}");
         }
     }
 

@@ -62,3 +62,32 @@ async fn first_attempts_of_a_conversation_arrive_in_order() {
     world.delivered(&(0..EVENTS).map(|seq| format!("x-{seq}")).collect::<Vec<_>>()).await;
     deliveries.stop().await;
 }
+
+#[tokio::test]
+async fn a_429_pauses_the_whole_receiver_and_no_other() {
+    let world = World::open().await;
+    let busy = Receiver::start(Answer::Status(429, "retry-after: 120\r\n", "")).await;
+    let healthy = Receiver::start(OK).await;
+    let settings = World::settings();
+    let deliveries = world.start_with(&settings);
+    let ids: Vec<String> = (0..100).map(|n| n.to_string()).collect();
+    world.cause(ids.iter().map(|id| world.event(id, &busy.url())).collect()).await;
+    until("a refusal is stored", async || world.count("delivery_attempt", "1 = 1").await > 0).await;
+    // Each of these takes a look at the outbox, which would also have fed the busy receiver.
+    for n in 0..10 {
+        let id = format!("other{n}");
+        world.cause(vec![world.event(&id, &healthy.url())]).await;
+        world.delivered(&[id]).await;
+    }
+    let width = settings.callbacks.max_in_flight_per_endpoint as usize;
+    assert!(busy.count() <= width, "{} were sent during the pause", busy.count());
+
+    until("no attempt is in flight", async || {
+        world.count("delivery_attempt", "status = 429").await == busy.count() as i64
+    })
+    .await;
+    busy.answer(OK);
+    world.clock.set(world.app.clock().now().plus_ms(133_000));
+    world.delivered(&ids).await;
+    deliveries.stop().await;
+}
