@@ -114,7 +114,7 @@ async fn look_at(settings: &Settings, origin: &Url, report: &mut Report) -> Opti
             report.warn(
                 name,
                 both!("{origin} 连接不上：{why}", "{origin} cannot be connected to: {why}"),
-                both!("回调会重试约 27 小时；请客户检查接收方、证书和防火墙", "callbacks are repeated for some 27 hours; have the customer check the receiver, its certificate and its firewall"),
+                both!("回调会重试约 3 天；请客户检查接收方、证书和防火墙", "callbacks are retried for about 3 days; have the customer check the receiver, its certificate and its firewall"),
             );
             None
         }

@@ -9,6 +9,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument as _;
 use tracing::field::Empty;
+use yunling_app::callbacks::{self, DisableCause};
 use yunling_app::{App, trace_context};
 use yunling_domain::Micros;
 use yunling_store::deliveries::Delivery;
@@ -335,7 +336,9 @@ async fn attempt(by: Means, mut delivery: Delivery) -> Ended {
     let written = write(&app, &acknowledgements, &record).await;
     tell(&record, written.as_ref().err());
     if written.is_ok() && next == Next::Disable {
-        hold_back_address(&app, &record.delivery).await;
+        let delivery = &record.delivery;
+        callbacks::mail_disabled(&app, &delivery.account, &delivery.caused.url, DisableCause::Gone);
+        hold_back_address(&app, delivery).await;
     }
     let status = record.attempt.status;
     let pause_ms = schedule::pause_ms(status, retry_after_ms);

@@ -1,7 +1,8 @@
 //! When a callback is tried again: pure.
 
-/// Waits before the second and each further attempt.
-const STEPS_S: [u32; 7] = [5, 5 * 60, 30 * 60, 2 * 3_600, 5 * 3_600, 10 * 3_600, 10 * 3_600];
+/// Waits before the second and each further attempt. They add up to 75 h, which outlasts a weekend.
+const STEPS_S: [u32; 9] =
+    [5, 5 * 60, 30 * 60, 2 * 3_600, 5 * 3_600, 10 * 3_600, 10 * 3_600, 24 * 3_600, 24 * 3_600];
 /// Where the first attempt of a round found no connection, one more is made after this wait, for a
 /// receiver that restarts. It is given on top and takes no step.
 const EXTRA_TRY_S: u32 = 1;
@@ -100,7 +101,7 @@ mod tests {
 
     #[test]
     fn what_follows_from_an_attempt() {
-        let cases: [(u32, Outcome, Option<i64>, u16, Next); 24] = [
+        let cases: [(u32, Outcome, Option<i64>, u16, Next); 26] = [
             (0, Acknowledged, None, 0, Next::Delivered),
             (7, Acknowledged, Some(HOUR), 0, Next::Delivered),
             (0, Gone, None, 0, Next::Disable),
@@ -111,7 +112,9 @@ mod tests {
             (4, Failed, None, 0, Next::After(5 * HOUR)),
             (5, Failed, None, 0, Next::After(10 * HOUR)),
             (6, Failed, None, 0, Next::After(10 * HOUR)),
-            (7, Failed, None, 0, Next::GiveUp),
+            (7, Failed, None, 0, Next::After(24 * HOUR)),
+            (8, Failed, None, 0, Next::After(24 * HOUR)),
+            (9, Failed, None, 0, Next::GiveUp),
             (u32::MAX, Failed, None, 0, Next::GiveUp),
             (0, NoConnection, None, 0, Next::After(1_000)),
             (0, Unsigned, None, 0, Next::Postpone(60_000)),
@@ -121,7 +124,7 @@ mod tests {
             (1, Failed, Some(60_000), 0, Next::After(300_000)),
             (0, Failed, Some(100 * HOUR), 0, Next::After(24 * HOUR)),
             (0, Failed, Some(-5), 0, Next::After(5_000)),
-            (7, Failed, Some(60_000), 0, Next::GiveUp),
+            (9, Failed, Some(60_000), 0, Next::GiveUp),
             // Jitter only prolongs, by a tenth at most.
             (0, Failed, None, 100, Next::After(5_500)),
             (0, Failed, None, 50, Next::After(5_250)),
@@ -164,7 +167,7 @@ mod tests {
 
     #[test]
     fn the_extra_try_takes_no_step() {
-        let steps = [5, 300, 1_800, 7_200, 18_000, 36_000, 36_000];
+        let steps = [5, 300, 1_800, 7_200, 18_000, 36_000, 36_000, 86_400, 86_400];
         let with_extra = [&[1][..], &steps].concat();
         let cases: [(&[Outcome], &[i64]); 6] = [
             (&[Failed], &steps),

@@ -1,9 +1,10 @@
-//! Disables endpoints that have been failing for days, with an alarm: an audit row, a warning and a
-//! counter.
+//! Disables endpoints that have been failing for days, with an alarm: an audit row, a warning, a
+//! counter and a mail.
 
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use yunling_app::callbacks::{self, DisableCause};
 use yunling_domain::Micros;
 use yunling_store::deliveries::platform_side::Waiting;
 use yunling_store::deliveries::{self, Delivery, DeliveryFilter, DeliveryState};
@@ -19,7 +20,7 @@ const DAY_MS: i64 = 24 * 3_600 * 1_000;
 const DEAD_MS: i64 = 5 * DAY_MS;
 /// Within this time something was tried and failed: an address that nothing goes to is not judged.
 const LATELY_MS: i64 = 2 * DAY_MS;
-/// Failures in a row that make an endpoint worth a look: one whole round of the schedule.
+/// Failures in a row that make an endpoint worth a look: the first day of one retry schedule.
 const SUSPICIOUS_FAILURES: u32 = 8;
 const REASON: &str = "every attempt of the last 5 days failed";
 
@@ -119,6 +120,7 @@ async fn disable(context: &JobContext, endpoint: Endpoint, now: Micros) -> Resul
         })
         .await?;
     alarm::tell(&endpoint.account, endpoint.id, "dead", REASON);
+    callbacks::mail_disabled(context.app(), &endpoint.account, &endpoint.url, DisableCause::Dead);
     hold_back::run(context.app(), &Waiting { endpoint_id: endpoint.id, url: None }).await?;
     Ok(())
 }

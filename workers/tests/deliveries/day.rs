@@ -5,11 +5,11 @@ use yunling_store::deliveries::{DeliveryState, platform_side::next_due_at};
 use yunling_workers::Workers;
 
 use crate::receiver::{OK, Receiver};
-use crate::world::{World, until};
+use crate::world::{Mailbox, World, until};
 
 const HOUR_MS: i64 = 3_600_000;
 /// The waits between attempts at an address that nobody listens on, seconds (docs/API-DESIGN.md).
-const SCHEDULE_S: [i64; 8] = [1, 5, 300, 1_800, 7_200, 18_000, 36_000, 36_000];
+const SCHEDULE_S: [i64; 10] = [1, 5, 300, 1_800, 7_200, 18_000, 36_000, 36_000, 86_400, 86_400];
 
 /// Time that goes from one thing that happens to the next.
 struct Day {
@@ -90,10 +90,12 @@ async fn a_day_beside_an_endpoint_that_is_down() {
     deliveries.stop().await;
 
     let world = day.world;
+    let mailbox = Mailbox::of(&world);
     let workers = Workers::start(world.app.clone(), world.poked.clone()).await.unwrap();
     until("it is disabled", async || world.receiver(&down).await.disabled_at.is_some()).await;
     let audit = world.audit().await;
     assert_eq!((audit.len(), audit[0].action.as_str()), (1, "endpoint.disable"));
+    assert!(mailbox.letters().await[0].text.expose().contains("failed for several days"));
     for url in &urls {
         assert_eq!(world.receiver(url).await.disabled_at, None);
     }

@@ -5,7 +5,7 @@ use yunling_store::BULK_ROWS;
 use yunling_store::deliveries::{DeliveryFilter, DeliveryState, Resend};
 
 use crate::receiver::{Answer, OK, Receiver};
-use crate::world::{ACCOUNT, World, until};
+use crate::world::{ACCOUNT, Mailbox, World, until};
 
 #[tokio::test]
 async fn gone_disables_and_an_acknowledged_re_send_enables() {
@@ -65,5 +65,27 @@ async fn a_backlog_is_held_back_in_turns_and_re_sent_in_turns() {
     assert_eq!(resent.outcome, BACKLOG as u64);
     until("all is delivered", async || in_state("1").await == BACKLOG as i64).await;
     assert!(world.endpoint(&receiver.url()).await.disabled_at.is_none());
+    deliveries.stop().await;
+}
+
+#[tokio::test]
+async fn administrators_get_one_mail_when_a_receivers_urls_are_disabled() {
+    let (world, receiver) =
+        (World::open().await, Receiver::start(Answer::Status(410, "", "")).await);
+    let mailbox = Mailbox::of(&world);
+    let deliveries = world.start();
+    for id in ["1", "2", "3"] {
+        world.cause(vec![world.event(id, &format!("{}&order={id}", receiver.url()))]).await;
+        world.attempts(id, 1).await;
+    }
+    let letters = mailbox.letters().await;
+    let recipients: Vec<&str> = letters.iter().map(|letter| letter.to.as_str()).collect();
+    assert_eq!(recipients, ["admin@example.com"]);
+    let text = letters[0].text.expose();
+    assert!(
+        text.contains(&receiver.address.to_string()) && text.contains("answered 410"),
+        "{text}"
+    );
+    assert!(!text.contains("key=1"), "{text}");
     deliveries.stop().await;
 }

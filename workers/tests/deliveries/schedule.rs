@@ -9,25 +9,26 @@ use crate::receiver::{BROKEN, OK, Receiver};
 use crate::world::{ACCOUNT, World, until};
 
 #[tokio::test]
-async fn a_day_of_failures_is_gone_through_and_then_re_sent() {
+async fn three_days_of_failures_are_gone_through_and_then_re_sent() {
     let (world, receiver) = (World::open().await, Receiver::start(BROKEN).await);
     let deliveries = world.start();
     world.cause(vec![world.event("1", &receiver.url())]).await;
     let began = world.app.clock().now();
-    for count in 1..=7 {
+    for count in 1..=9 {
         let (delivery, attempts) = world.attempts("1", count).await;
         assert_eq!(delivery.state, DeliveryState::Pending, "after attempt {count}");
         assert_eq!(attempts.last().unwrap().status, Some(500));
         world.clock.set(delivery.next_at);
     }
-    let (delivery, attempts) = world.attempts("1", 8).await;
+    let (delivery, attempts) = world.attempts("1", 10).await;
     assert_eq!(delivery.state, DeliveryState::Failed, "given up and kept");
     let hours: Vec<i64> =
         attempts.iter().map(|attempt| attempt.at.ms_since(began) / 3_600_000).collect();
-    // 0 s, 5 s, 5 m, 35 m, 2.6 h, 7.6 h, 17.6 h, 27.6 h, each wait up to a tenth longer.
+    // 0 s, 5 s, 5 m, 35 m, 2.6 h, 7.6 h, 17.6 h, 27.6 h, 51.6 h, 75.6 h, each wait up to a tenth longer.
     assert_eq!(hours[..5], [0, 0, 0, 0, 2]);
     assert!((7..=8).contains(&hours[5]) && (17..=19).contains(&hours[6]), "{hours:?}");
     assert!((27..=30).contains(&hours[7]), "{hours:?}");
+    assert!((51..=56).contains(&hours[8]) && (75..=83).contains(&hours[9]), "{hours:?}");
 
     receiver.answer(OK);
     let caller = Operator::proven("test").in_account(AccountId::new(ACCOUNT));
@@ -36,16 +37,16 @@ async fn a_day_of_failures_is_gone_through_and_then_re_sent() {
     assert_eq!(resent.outcome, 1);
     world.delivered(&["1".to_owned()]).await;
     let (_, attempts) = world.delivery("1").await;
-    assert_eq!(attempts.len(), 9, "every attempt is kept");
+    assert_eq!(attempts.len(), 11, "every attempt is kept");
 
     let received = receiver.received();
-    assert_eq!(received.len(), 9);
+    assert_eq!(received.len(), 11);
     let ids: HashSet<&str> = received.iter().map(|post| post.id()).collect();
     let bodies: HashSet<&[u8]> = received.iter().map(|post| &post.body[..]).collect();
     let stamps: HashSet<&str> =
         received.iter().map(|post| post.headers["webhook-timestamp"].as_str()).collect();
     assert_eq!((ids.len(), bodies.len()), (1, 1), "one id and the same bytes every time");
-    assert!(stamps.len() >= 8, "signed anew: {stamps:?}");
+    assert!(stamps.len() >= 10, "signed anew: {stamps:?}");
     deliveries.stop().await;
 }
 

@@ -2,7 +2,7 @@
 //! callbacks.
 
 use std::sync::atomic::{AtomicI64, AtomicU32, Ordering};
-use std::sync::{Arc, LazyLock};
+use std::sync::{Arc, LazyLock, Mutex};
 use std::time::Duration;
 
 use sqlx::AssertSqlSafe;
@@ -11,7 +11,7 @@ use tokio::sync::Notify;
 use yunling_app::auth::Operator;
 use yunling_app::config::documents;
 use yunling_app::config::settings::{Callbacks, Settings};
-use yunling_app::ports::{Clock, Events, Ids, Poke, Random};
+use yunling_app::ports::{Clock, Events, Ids, Letter, Mailer, Poke, Random, Sending};
 use yunling_app::provisioning::apply;
 use yunling_app::provisioning::apply::Options;
 use yunling_app::secrets::Keyring;
@@ -34,6 +34,10 @@ const TENANT: &str = r#"
 accounts:
   - sid: abcdefghijklmnopqrstuvwxyz012345
     token: "0123456789abcdef0123456789abcdef"
+    users:
+      - { email: admin@example.com, role: admin }
+      - { email: agent@example.com, role: agent }
+      - { email: former@example.com, role: owner, disabled: true }
     applications:
       - sid: "11111111111111111111111111111111"
         webhook_secret: "whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3"
@@ -87,6 +91,33 @@ impl Poke for Pokes {
     fn dispatcher(&self) {}
     fn deliveries(&self) {
         self.0.notify_one();
+    }
+}
+
+/// A mail server that keeps what it is given.
+#[derive(Default)]
+pub(crate) struct Mailbox(Mutex<Vec<Letter>>);
+
+impl Mailbox {
+    /// Configures mail for this world.
+    pub(crate) fn of(world: &World) -> Arc<Self> {
+        let mailbox = Arc::new(Self::default());
+        world.app.send_mail_by(Arc::<Self>::clone(&mailbox));
+        tokio::spawn(yunling_app::mail::keep(world.app.clone()));
+        mailbox
+    }
+
+    /// Waits for mail, and returns all of it.
+    pub(crate) async fn letters(&self) -> Vec<Letter> {
+        until("a mail is sent", async || !self.0.lock().unwrap().is_empty()).await;
+        self.0.lock().unwrap().clone()
+    }
+}
+
+impl Mailer for Mailbox {
+    fn send<'a>(&'a self, letter: &'a Letter) -> Sending<'a> {
+        self.0.lock().unwrap().push(letter.clone());
+        Box::pin(async { Ok(()) })
     }
 }
 

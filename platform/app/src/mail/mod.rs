@@ -5,6 +5,8 @@
 //! outlives the process, and any node that sends mail goes on with it. One whose process stops in the
 //! midst of a try may be sent twice; mailboxes know the second by its id.
 
+pub(crate) mod alerts;
+
 use crate::App;
 use crate::ports::{Letter, MailError, Mailer};
 use crate::secrets::{Plain, Sealed};
@@ -30,6 +32,7 @@ const LOOK: Duration = Duration::from_secs(5);
 pub(crate) struct MailOutbox {
     mailer: OnceLock<Arc<dyn Mailer>>,
     posted: Notify,
+    alerts: parking_lot::Mutex<alerts::Alerts>,
 }
 
 impl MailOutbox {
@@ -76,6 +79,7 @@ pub async fn keep(app: App) {
         if let Err(error) = send_due(&app, &mailer).await {
             tracing::warn!(%error, "mail waits for the database");
         }
+        alerts::send_next(&app, &*mailer).await;
         // Whether one was posted or it is time to look: the rows tell.
         let _ = tokio::time::timeout(LOOK, app.mail_outbox().posted.notified()).await;
     }

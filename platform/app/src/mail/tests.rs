@@ -93,3 +93,20 @@ async fn a_letter_outlives_the_process_sealed_and_not_its_link() {
     look_for_long(&world, &next, &server).await;
     assert_eq!(server.letters.lock().len(), 2, "nor one that has run out");
 }
+
+#[tokio::test]
+async fn an_alert_is_retried_and_mailed_once_a_day() {
+    let world = World::open().await;
+    let server = Server::answering(vec![Ok(()), Ok(()), busy()]);
+    world.app.send_mail_by(Arc::<Server>::clone(&server));
+    let raise = || {
+        let recipients = vec!["li@example.com".to_owned()];
+        alerts::raise(&world.app, "topic".to_owned(), recipients, "subject", "text");
+    };
+    for (passed_ms, tries) in [(0, 1), (0, 1), (60_000, 2), (60_000, 2), (86_400_000, 3)] {
+        world.clock.advance_ms(passed_ms);
+        raise();
+        alerts::send_next(&world.app, &*server).await;
+        assert_eq!(server.letters.lock().len(), tries);
+    }
+}

@@ -105,6 +105,11 @@ impl Directory {
         self.users(email).iter().find(|user| user.account == *account)
     }
 
+    /// All users of an account, in no particular order.
+    pub(crate) fn users_in(&self, account: &AccountId) -> Vec<&Arc<User>> {
+        self.users.values().flatten().filter(|user| user.account == *account).collect()
+    }
+
     /// A trunk, disabled or not.
     pub fn trunk(&self, name: &str) -> Option<&Arc<Trunk>> {
         self.trunks.get(name)

@@ -1,0 +1,54 @@
+//! Mails an account's administrators when a callback receiver is disabled.
+
+use crate::App;
+use crate::config::directory::Directory;
+use crate::config::documents::Role;
+use crate::mail::alerts;
+use yunling_domain::AccountId;
+
+/// Why callbacks to a receiver were stopped.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum DisableCause {
+    /// One of its URLs answered 410.
+    Gone,
+    /// Every attempt has failed for days.
+    Dead,
+}
+
+/// Queues a mail to the account's owners and administrators, if mail is configured. A sub-account
+/// without any uses its parent's.
+pub fn mail_disabled(app: &App, account: &AccountId, url: &str, cause: DisableCause) {
+    let directory = app.directory();
+    let Some(account) = directory.account(account) else { return };
+    let mut recipients = administrators(&directory, &account.id);
+    if recipients.is_empty()
+        && let Some(parent) = &account.parent
+    {
+        recipients = administrators(&directory, parent);
+    }
+    // The rest of the URL may hold a secret.
+    let receiver =
+        url::Url::parse(url).map(|url| url.origin().ascii_serialization()).unwrap_or_default();
+    let (why_zh, why_en) = match cause {
+        DisableCause::Gone => ("该地址返回了 410", "the URL answered 410"),
+        DisableCause::Dead => ("连续多日全部发送失败", "every attempt has failed for several days"),
+    };
+    let (name, console) = (&account.name, app.settings().public_url());
+    let subject = format!("云铃回调已停用 Yunling callbacks disabled: {name}");
+    let text = format!(
+        "账号“{name}”在 {receiver} 上的回调地址已停用：{why_zh}。\n\
+         未送达的回调已保留。修复后请在控制台重发，任一回调成功即恢复。\n\n\
+         A callback URL of the account {name} at {receiver} was disabled: {why_en}.\n\
+         Undelivered callbacks are kept. Fix the receiver, then resend them in the console. \
+         The first success enables the URL again.\n\n\
+         {console}/callbacks\n"
+    );
+    alerts::raise(app, format!("{} {receiver}", account.id), recipients, &subject, &text);
+}
+
+fn administrators(directory: &Directory, account: &AccountId) -> Vec<String> {
+    let users = directory.users_in(account).into_iter();
+    let users =
+        users.filter(|user| !user.disabled && matches!(user.role, Role::Owner | Role::Admin));
+    users.map(|user| user.email.to_string()).collect()
+}
