@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context as _;
-use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
+use metrics_exporter_prometheus::PrometheusHandle;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use yunling_app::auth::Operator;
@@ -36,6 +36,7 @@ use crate::object_store::S3;
 use crate::ports::{Minting, Pokes, Watchers};
 use crate::roles::Roles;
 use crate::smtp::Smtp;
+use crate::telemetry::prometheus;
 
 /// How long the node number is held without being renewed.
 const NODE_LEASE_MS: i64 = 30_000;
@@ -77,9 +78,7 @@ pub(crate) struct Node {
 impl Node {
     /// Starts every part but the HTTP server and the dialling.
     pub(crate) async fn start(settings: Settings, roles: Roles) -> anyhow::Result<Self> {
-        let metrics = PrometheusBuilder::new()
-            .install_recorder()
-            .context("cannot start the metrics recorder")?;
+        let metrics = prometheus::install().context("cannot start the metrics recorder")?;
         std::fs::create_dir_all(&settings.data_dir).with_context(|| {
             format!("data_dir {}: cannot create it", settings.data_dir.display())
         })?;

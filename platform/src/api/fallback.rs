@@ -3,7 +3,9 @@
 
 use poem::error::{MethodNotAllowedError, NotFoundError};
 use poem::http::{StatusCode, header};
-use poem::{Endpoint, Error, IntoResponse as _, Middleware, Request, Response, Result};
+use poem::{
+    Endpoint, Error, IntoResponse as _, Middleware, PathPattern, Request, Response, Result,
+};
 use poem_openapi::error::{ParseParamError, ParsePathError};
 use yunling_app::{App, AppError};
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL, METHOD_NOT_ALLOWED, UNKNOWN_PATH};
@@ -48,6 +50,9 @@ impl<E: Endpoint> Endpoint for Answering<E> {
                     && let Some(methods) = allowed_methods::allow(&path)
                 {
                     answer.headers_mut().insert(header::ALLOW, methods);
+                }
+                if let Some(pattern) = error.data::<PathPattern>() {
+                    answer.set_data(pattern.clone());
                 }
                 Ok(answer)
             }

@@ -19,6 +19,7 @@ mod operator;
 mod paging;
 mod recording_link;
 mod request_log;
+mod route_names;
 mod scalar;
 mod signed_file;
 mod soft_version;
@@ -39,6 +40,7 @@ use yunling_app::{App, AppError};
 use yunling_domain::error_code::INTERNAL;
 
 pub(crate) use self::operator::OperatorToken;
+pub(crate) use self::route_names::route_name;
 pub(crate) use self::spec::spec;
 use crate::http::RequestId;
 

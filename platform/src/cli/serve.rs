@@ -35,7 +35,7 @@ impl Serve {
         if let Some(node) = self.node {
             settings.node = Parsed(node);
         }
-        let traces = Traces::prepare(&settings.telemetry)?;
+        let traces = Traces::prepare(&settings.telemetry, settings.node.0)?;
         let export = logging::start_with(&settings.log, traces)?;
         super::runtime()?.block_on(async {
             let exporting = export.map(Export::run);

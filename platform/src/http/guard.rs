@@ -12,6 +12,7 @@ use poem::{Endpoint, IntoResponse as _, Middleware, Request, Response, Result};
 use tracing::Instrument as _;
 use yunling_app::{App, trace_context};
 
+use super::observation::Observation;
 use crate::api;
 
 const X_REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
@@ -67,10 +68,15 @@ impl<E: Endpoint> Endpoint for Guarded<E> {
             callid = tracing::field::Empty,
             status = tracing::field::Empty,
             trace_id = tracing::field::Empty,
+            http.route = tracing::field::Empty,
+            url.scheme = tracing::field::Empty,
+            server.address = tracing::field::Empty,
+            server.port = tracing::field::Empty,
         );
         let parent = request.header(trace_context::HEADER);
         trace_context::adopt(&span, parent);
         let uri = request.uri().clone();
+        let observation = Observation::begin(&request);
         let mut response = async {
             let handled = AssertUnwindSafe(self.inner.call(request)).catch_unwind().await;
             let response = match handled {
@@ -79,11 +85,8 @@ impl<E: Endpoint> Endpoint for Guarded<E> {
                 // The panic hook has logged what it was.
                 Err(_) => api::internal_failure(&self.app, &uri, &id),
             };
-            let status = response.status().as_u16();
-            if trace_context::is_on() {
-                tracing::Span::current().record("status", status);
-            }
-            tracing::debug!(status, "answered");
+            observation.end(&response);
+            tracing::debug!(status = response.status().as_u16(), "answered");
             response
         }
         .instrument(span)

@@ -8,6 +8,7 @@ mod console;
 mod departure;
 mod guard;
 mod health;
+mod observation;
 
 use std::net::SocketAddr;
 use std::sync::Arc;

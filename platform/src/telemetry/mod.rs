@@ -6,6 +6,7 @@
 //! which are counted, and nothing else.
 
 mod export;
+pub(crate) mod prometheus;
 mod sampling;
 mod spans;
 #[cfg(test)]
@@ -25,6 +26,7 @@ use tracing_subscriber::filter::filter_fn;
 use tracing_subscriber::registry::LookupSpan;
 use yunling_app::config::settings::Telemetry as Settings;
 use yunling_app::trace_context;
+use yunling_domain::NodeNumber;
 
 pub(crate) use self::export::Export;
 use self::export::Queue;
@@ -49,7 +51,7 @@ impl Traces {
     /// # Errors
     /// The operator's fault: the variable with the headers is not set or cannot be read, or the
     /// client cannot be made.
-    pub(crate) fn prepare(settings: &Settings) -> anyhow::Result<Option<Self>> {
+    pub(crate) fn prepare(settings: &Settings, node: NodeNumber) -> anyhow::Result<Option<Self>> {
         let Some(collector) = &settings.otlp else { return Ok(None) };
         let headers = match &settings.headers_env {
             Some(name) => headers(name)?,
@@ -66,6 +68,7 @@ impl Traces {
         let resource = Resource::builder_empty()
             .with_attributes([
                 KeyValue::new("service.name", settings.service_name.clone()),
+                KeyValue::new("service.instance.id", node.to_string()),
                 KeyValue::new("service.version", env!("CARGO_PKG_VERSION")),
             ])
             .build();

@@ -15,7 +15,11 @@ pub(super) fn translate(mut span: SpanData) -> SpanData {
     let is_http = matches!(span.name.as_ref(), "http" | "callback");
     let method = span.attributes.iter().find(|attribute| attribute.key.as_str() == "method");
     if let Some(method) = method.filter(|_| is_http) {
-        span.name = method.value.to_string().into();
+        let route = span.attributes.iter().find(|attribute| attribute.key.as_str() == "http.route");
+        span.name = match route {
+            Some(route) => format!("{} {}", method.value, route.value).into(),
+            None => method.value.to_string().into(),
+        };
     }
     // The trace is named by the span itself.
     span.attributes.retain(|attribute| attribute.key.as_str() != "trace_id");

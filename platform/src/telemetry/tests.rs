@@ -47,13 +47,14 @@ fn the_share_is_kept_whoever_asks() {
 
 #[test]
 fn without_a_collector_nothing_is_prepared() {
-    assert!(Traces::prepare(&Telemetry::default()).unwrap().is_none());
+    let node = "10000".parse().unwrap();
+    assert!(Traces::prepare(&Telemetry::default(), node).unwrap().is_none());
     let url = Parsed("http://127.0.0.1:4318".parse().unwrap());
     let settings = Telemetry {
         otlp: Some(url),
         headers_env: Some("YUNLING_TEST_NO_SUCH_VARIABLE".to_owned()),
         ..Telemetry::default()
     };
-    let error = Traces::prepare(&settings).err().unwrap();
+    let error = Traces::prepare(&settings, node).err().unwrap();
     assert!(format!("{error:#}").contains("YUNLING_TEST_NO_SUCH_VARIABLE"), "{error:#}");
 }

@@ -21,6 +21,8 @@ use serde_json::json;
 /// The customer's own trace and span.
 const TRACE: &str = "0af7651916cd43dd8448eb211c80319c";
 const PARENT: &str = "b7ad6b7169203331";
+/// The name of a notice request's span.
+const REQUEST: &str = "POST /Accounts/{accountSid}/VoiceNotices";
 
 async fn world(collector: &str) -> World {
     let settings = json!({ "telemetry": { "otlp": collector, "service_name": "yunling-test" } });
@@ -37,7 +39,7 @@ async fn traced_notice(world: &World, to: &str) -> Accepted {
     Accepted::of(to, &reply)
 }
 
-/// A span's name; the callback is a POST as the request is, and told from it by its kind.
+/// A span's name; the callback's is only its method.
 fn name_of(span: &Span) -> String {
     let is_callback = span.kind == i32::from(SpanKind::Client) && span.name == "POST";
     if is_callback { "callback".to_owned() } else { span.name.clone() }
@@ -54,6 +56,8 @@ fn spans(collector: &Customer) -> HashMap<String, Span> {
             let attributes = resource.resource.unwrap().attributes;
             let service = attributes.iter().find(|one| one.key == "service.name").unwrap();
             assert!(format!("{service:?}").contains("yunling-test"), "{service:?}");
+            let instance = attributes.iter().find(|one| one.key == "service.instance.id").unwrap();
+            assert!(format!("{instance:?}").contains("10000"), "{instance:?}");
             let spans = resource.scope_spans.into_iter().flat_map(|scope| scope.spans);
             let ours = spans.filter(|span| hex::encode(&span.trace_id) == TRACE);
             found.extend(ours.map(|span| (name_of(&span), span)));
@@ -93,11 +97,14 @@ async fn a_notice_is_one_trace_from_the_customer_to_the_callback() {
     let callback = world.customer.wait_for_result(&accepted.request_id).await;
     callback.verify().unwrap();
 
-    let spans = wait_for_spans(&collector, &["POST", "conversation", "leg"]).await;
-    let (http, conversation, leg) = (&spans["POST"], &spans["conversation"], &spans["leg"]);
+    let spans = wait_for_spans(&collector, &[REQUEST, "conversation", "leg"]).await;
+    let (http, conversation, leg) = (&spans[REQUEST], &spans["conversation"], &spans["leg"]);
     assert_eq!(hex::encode(&http.parent_span_id), PARENT);
     assert_eq!(http.kind, i32::from(SpanKind::Server));
     assert_eq!(attribute(http, "http.response.status_code"), "200");
+    assert_eq!(attribute(http, "http.route"), "/Accounts/{accountSid}/VoiceNotices");
+    assert_eq!(attribute(http, "url.scheme"), "http");
+    assert_eq!(attribute(http, "server.address"), "127.0.0.1");
     assert_eq!(attribute(http, "yunling.requestid"), accepted.request_id);
     assert_eq!(conversation.parent_span_id, http.span_id);
     assert_eq!(attribute(conversation, "yunling.account"), ACCOUNT);
@@ -151,7 +158,10 @@ async fn a_collector_that_is_gone_costs_only_spans() {
         world.customer.wait_for_result(&accepted.request_id).await;
     }
     let deadline = Instant::now() + PATIENCE;
-    while !world.node.metrics().await.contains("yunling_trace_spans_dropped_total") {
+    let has_dropped = |line: &str| {
+        line.strip_prefix("yunling_trace_spans_dropped_total ").is_some_and(|count| count != "0")
+    };
+    while !world.node.metrics().await.lines().any(has_dropped) {
         assert!(Instant::now() < deadline, "nothing was dropped");
         tokio::time::sleep(LOOK).await;
     }

@@ -19,11 +19,13 @@ pub(super) fn leg_ended(kind: TerminationKind) {
 /// The first reply to an INVITE came after so long.
 pub(super) fn first_reply(after: Duration) {
     metrics::histogram!("switch_invite_first_reply_seconds").record(after.as_secs_f64());
+    metrics::histogram!("switch_invite_first_reply_duration_seconds").record(after.as_secs_f64());
 }
 
 /// A leg was answered so long after its INVITE.
 pub(super) fn answered(after: Duration) {
     metrics::histogram!("switch_invite_answer_seconds").record(after.as_secs_f64());
+    metrics::histogram!("switch_invite_answer_duration_seconds").record(after.as_secs_f64());
 }
 
 /// A command was dropped because its leg's queue was full.

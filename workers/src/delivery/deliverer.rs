@@ -300,6 +300,7 @@ async fn traced(by: Means, delivery: Delivery) -> Ended {
         attempt = delivery.tries + 1,
         status = Empty,
         why = Empty,
+        server.address = Empty,
         trace_id = Empty,
     );
     // Where it cannot be read the callback has a trace of its own.
@@ -321,14 +322,17 @@ async fn attempt(by: Means, mut delivery: Delivery) -> Ended {
     let report = sender.send(&delivery, secrets, app.clock().now()).await;
     if trace_context::is_on() {
         let span = tracing::Span::current();
-        span.record("status", report.attempt.status);
+        span.record("status", report.attempt.status.map(i64::from));
+        let url = url::Url::parse(&delivery.caused.url).ok();
+        span.record("server.address", url.as_ref().and_then(url::Url::host_str));
         span.record("why", report.attempt.error.as_deref());
     }
     let extra_tried = extra_tried(&app, &delivery).await;
     let (outcome, retry_after_ms) = (report.outcome, report.retry_after_ms);
     let next = schedule::next(delivery.tries, extra_tried, outcome, retry_after_ms, jitter(&app));
-    metrics::histogram!("yunling_delivery_attempt_seconds")
-        .record(f64::from(report.attempt.latency_ms) / 1_000.0);
+    let latency_s = f64::from(report.attempt.latency_ms) / 1_000.0;
+    metrics::histogram!("yunling_delivery_attempt_seconds").record(latency_s);
+    metrics::histogram!("yunling_delivery_attempt_duration_seconds").record(latency_s);
     let ended_at = app.clock().now();
     // The claim gave it the next version.
     let version = delivery.version + 1;

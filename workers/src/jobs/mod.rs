@@ -107,6 +107,10 @@ fn spawn(role: Role, context: &JobContext, stopping: &CancellationToken) -> Join
     let mut context = context.clone();
     context.stopping = stopping.clone();
     for kind in KINDS.iter().filter(|kind| kind.role == role) {
+        // An alert on increase() needs the series to exist before the first event.
+        metrics::counter!("yunling_jobs_given_up_total", "queue" => kind.queue).increment(0);
+        metrics::counter!("yunling_job_workers_restarted_total", "queue" => kind.queue)
+            .increment(0);
         (context.turn, context.pushed) = Default::default();
         tasks.spawn((kind.work)(context.clone(), stopping.clone()));
         tasks.spawn((kind.keep)(context.clone(), stopping.clone()));

@@ -219,7 +219,10 @@ async fn commit(tx: DatabaseTransaction, kept: Vec<Kept>, limit: Option<Duration
         Err(error) => return lost(kept, &error),
     };
     let committed = within(limit, tx.commit()).await;
-    metrics::histogram!("yunling_store_commit_seconds").record(began.elapsed());
+    let took = began.elapsed();
+    metrics::histogram!("yunling_store_commit_seconds").record(took);
+    metrics::histogram!("yunling_store_commit_duration_seconds").record(took);
+    metrics::histogram!("yunling_store_commit_size").record(kept.len() as f64);
     metrics::histogram!("yunling_store_commit_operations").record(kept.len() as f64);
     match (committed, receipt) {
         (Ok(()), _) => {

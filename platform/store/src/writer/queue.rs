@@ -229,7 +229,9 @@ impl Queue {
 
 /// Notes how long an operation has waited.
 fn taken(lane: Lane, job: Job) -> Job {
-    metrics::histogram!("yunling_store_wait_seconds", "lane" => lane.as_str())
-        .record(job.queued_at.elapsed());
+    let waited = job.queued_at.elapsed();
+    metrics::histogram!("yunling_store_wait_seconds", "lane" => lane.as_str()).record(waited);
+    metrics::histogram!("yunling_store_wait_duration_seconds", "lane" => lane.as_str())
+        .record(waited);
     job
 }
