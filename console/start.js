@@ -4,8 +4,11 @@ try {
 } catch {
   // Storage is forbidden: the system's theme it is.
 }
-import("{{glue}}")
-  .then((glue) => glue.default({ module_or_path: "{{wasm}}" }))
+// The path that the server is published under, such as "/voice". src/address.rs reads it.
+const pathPrefix = new URL("..", document.currentScript.src).pathname.slice(0, -1);
+document.documentElement.dataset.prefix = pathPrefix;
+import(pathPrefix + "{{glue}}")
+  .then((glue) => glue.default({ module_or_path: pathPrefix + "{{wasm}}" }))
   .catch((failure) => {
     console.error(failure);
     document.documentElement.dataset.crashed = "";

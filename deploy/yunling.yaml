@@ -31,6 +31,7 @@ http:
   # here: put a reverse proxy in front of what the Internet sees.
   listen: "127.0.0.1:8080"
   # How others reach this server; the base of links that go out. Default: http:// and `listen`.
+  # It may end in a path, such as https://example.com/voice.
   public_url: "https://voice.example.com"
   # The reverse proxies in front. What they add to X-Forwarded-For says from where a request comes:
   # the limits on guessing passwords go by that. Each must set that header itself. Default: none.

@@ -19,6 +19,35 @@ struct Address {
 /// A query, in the order in which it is written.
 pub type Query = Vec<(String, String)>;
 
+/// The path that the server is published under, such as `/voice`, or empty. `start.js` finds it.
+fn prefix() -> String {
+    let html = document().document_element();
+    html.and_then(|html| html.get_attribute("data-prefix")).unwrap_or_default()
+}
+
+/// What the browser needs for one of the server's paths. Every `href`, `src` and request uses this.
+pub fn href(path: &str) -> String {
+    prefix() + path
+}
+
+/// The server's URL, without a trailing slash.
+pub fn base_url() -> String {
+    window().location().origin().unwrap_or_default() + &prefix()
+}
+
+/// The inverse of [`href`].
+fn unprefixed(path: &str) -> String {
+    match path.strip_prefix(prefix().as_str()) {
+        Some("") => "/".to_owned(),
+        Some(rest) if rest.starts_with('/') => rest.to_owned(),
+        _ => path.to_owned(),
+    }
+}
+
+fn current_path() -> String {
+    unprefixed(&window().location().pathname().unwrap_or_default())
+}
+
 /// Watches the address bar and the links of the page. Called once.
 pub fn begin() {
     let address = Address { path: RwSignal::default(), query: RwSignal::default() };
@@ -36,14 +65,14 @@ pub fn begin() {
         if let Some(link) = link.filter(|link| plain && !click.default_prevented() && is_ours(link))
         {
             click.prevent_default();
-            go(&format!("{}{}", link.pathname(), link.search()));
+            go(&format!("{}{}", unprefixed(&link.pathname()), link.search()));
         }
     });
 }
 
 /// Whether a link leads to a page of the console, and not to a file, the documents or elsewhere.
 fn is_ours(link: &HtmlAnchorElement) -> bool {
-    let path = link.pathname();
+    let path = unprefixed(&link.pathname());
     link.origin() == window().location().origin().unwrap_or_default()
         && link.target().is_empty()
         && !link.has_attribute("download")
@@ -64,7 +93,7 @@ fn is_ours(link: &HtmlAnchorElement) -> bool {
 fn read() {
     let Some(address) = ADDRESS.get() else { return };
     let location = window().location();
-    let path = location.pathname().unwrap_or_default();
+    let path = current_path();
     let query = parse(&location.search().unwrap_or_default());
     if address.query.read_untracked() != query {
         address.query.set(query);
@@ -99,11 +128,12 @@ pub fn asked(name: &str) -> String {
 
 /// Opens another address of the console.
 pub fn go(address: &str) {
+    let address = href(address);
     let location = window().location();
     let here = [location.pathname(), location.search()].map(Result::unwrap_or_default).concat();
     // The same one twice would have "back" seem dead.
     if let Some(history) = window().history().ok().filter(|_| here != address) {
-        let _ = history.push_state_with_url(&JsValue::NULL, "", Some(address));
+        let _ = history.push_state_with_url(&JsValue::NULL, "", Some(&address));
     }
     read();
 }
@@ -111,7 +141,7 @@ pub fn go(address: &str) {
 /// Shows another address in this one's place: "back" passes it over.
 pub fn replace(address: &str) {
     if let Ok(history) = window().history() {
-        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(address));
+        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&href(address)));
     }
     read();
 }
@@ -122,7 +152,7 @@ pub fn ask(changes: &[(&str, &str)]) {
     query.retain(|(name, _)| changes.iter().all(|(changed, _)| changed != name));
     let added = changes.iter().filter(|(_, value)| !value.is_empty());
     query.extend(added.map(|(name, value)| ((*name).to_owned(), (*value).to_owned())));
-    go(&with_query(&window().location().pathname().unwrap_or_default(), &query));
+    go(&with_query(&current_path(), &query));
 }
 
 /// A path with a query behind it.

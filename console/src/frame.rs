@@ -63,7 +63,7 @@ fn inside(me: &Me, drawn: RwSignal<u32>) -> AnyView {
         <a class="skip" href="#content" on:click=|event| { event.prevent_default(); focus("#content"); }>{t("跳到内容", "Skip to content")}</a>
         <aside class:open=move || menu.get()>
             <header>
-                <a class="mark" href="/">{mark()}<strong>{t("云铃", "Yunling")}</strong></a>
+                <a class="mark" href=address::href("/")>{mark()}<strong>{t("云铃", "Yunling")}</strong></a>
                 <button type="button" class="quiet menu" aria-expanded=move || menu.get().to_string()
                     aria-label=t("菜单", "Menu") on:click=move |_| menu.update(|open| *open = !*open)>{icon("menu")}</button>
             </header>
@@ -71,7 +71,7 @@ fn inside(me: &Me, drawn: RwSignal<u32>) -> AnyView {
                 {find}
                 <nav aria-label=t("主导航", "Main")>{groups.collect_view()}</nav>
                 <footer>
-                    <a href="/docs" target="_blank">{icon("docs")}{t("接口文档", "API reference")}</a>
+                    <a href=address::href("/docs") target="_blank">{icon("docs")}{t("接口文档", "API reference")}</a>
                     {reader(me)}
                     {corner(drawn)}
                 </footer>
@@ -90,7 +90,8 @@ fn line(entry: Entry, path: Memo<String>) -> AnyView {
             path.strip_prefix(address).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
         (if address == "/" { *path == "/" } else { below }).then_some("page")
     };
-    view! { <a href=address aria-current=is_here>{icon(entry.icon)}{entry.name}</a> }.into_any()
+    view! { <a href=address::href(address) aria-current=is_here>{icon(entry.icon)}{entry.name}</a> }
+        .into_any()
 }
 
 /// Says in which account the reader works while it is not the own one, with the way back out.
@@ -118,7 +119,7 @@ fn reader(me: &Me) -> AnyView {
     // Operators have none.
     let account = me.account.as_ref().map(|account| format!("{} · ", account.name));
     view! {
-        <a class="reader" href="/me">{icon("user")}<span>{name}</span></a>
+        <a class="reader" href=address::href("/me")>{icon("user")}<span>{name}</span></a>
         <small>{account}{words::role(me.role)}</small>
     }
     .into_any()

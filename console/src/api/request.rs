@@ -126,8 +126,8 @@ impl<T> Request<T> {
 
     /// The same as one would type it, with the placeholder of a credential.
     pub fn as_curl(&self) -> String {
-        let origin = leptos::prelude::window().location().origin().unwrap_or_default();
-        let mut curl = format!("curl -u \"$ACCOUNT:$TOKEN\" '{origin}{}'", self.address);
+        let base = crate::address::base_url();
+        let mut curl = format!("curl -u \"$ACCOUNT:$TOKEN\" '{base}{}'", self.address);
         if !matches!(self.method, "GET" | "POST") {
             curl += &format!(" -X {}", self.method);
         }
@@ -209,7 +209,7 @@ pub(super) async fn sent(parts: Parts) -> Result<Response, Failure> {
 
 async fn go(parts: &Parts, credential: Option<&str>) -> Result<Response, Failure> {
     let method = Method::from_bytes(parts.method.as_bytes()).unwrap_or_default();
-    let mut request = RequestBuilder::new(&parts.address)
+    let mut request = RequestBuilder::new(&crate::address::href(&parts.address))
         .method(method)
         .header("Accept", "application/json")
         .header("Accept-Language", t("zh", "en"));

@@ -121,7 +121,7 @@ fn request_columns() -> Vec<Column<LoggedRequest>> {
         }),
         column(t("请求 ID", "Request ID"), "mono", |one| {
             let Some(request) = one.request_id.as_ref() else { return nothing() };
-            view! { <a href=format!("/conversations/{request}")>{id(request)}</a> }.into_any()
+            view! { <a href=crate::address::href(&format!("/conversations/{request}"))>{id(request)}</a> }.into_any()
         }),
         column(t("内容", "Bodies"), "wide", |one| {
             let body = |title: &'static str, text: &Option<String>| {
@@ -149,7 +149,7 @@ fn answer(one: &LoggedRequest) -> AnyView {
     let word =
         code.map_or_else(|| one.status.to_string(), |code| format!("{} · {code}", one.status));
     let error = one.error_code.clone().map(|code| {
-        let docs = format!("/docs/errors#{code}");
+        let docs = crate::address::href(&format!("/docs/errors#{code}"));
         view! { <a href=docs target="_blank">{code}</a> }
     });
     view! { <span class="stack">{badge(tone, &word)}{error}</span> }.into_any()

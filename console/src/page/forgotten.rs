@@ -31,7 +31,7 @@ pub fn forgotten() -> AnyView {
         <main class="door" id="content">
             <h1>{title}</h1>
             {content}
-            <div class="ways"><a href="/">{t("返回登录", "Back to signing in")}</a></div>
+            <div class="ways"><a href=crate::address::href("/")>{t("返回登录", "Back to signing in")}</a></div>
         </main>
     }
     .into_any()

@@ -137,7 +137,7 @@ fn ways() -> AnyView {
     let links = move || {
         let providers = options.get().map(|options| options.oidc).unwrap_or_default();
         let links = providers.into_iter().map(|provider| {
-            let path = format!("/api/v1/oidc/{}/start", address::part(&provider.name));
+            let path = address::href(&format!("/api/v1/oidc/{}/start", address::part(&provider.name)));
             let start = move || {
                 let account = address::part(account.read().trim());
                 if asks { format!("{path}?account={account}") } else { path.clone() }
@@ -155,7 +155,7 @@ fn ways() -> AnyView {
     let forgotten = move || {
         let sends_mail = options.get().is_some_and(|options| options.mail);
         sends_mail.then(|| {
-            view! { <a href="/forgotten">{t("忘记密码？", "Forgot your password?")}</a> }
+            view! { <a href=address::href("/forgotten")>{t("忘记密码？", "Forgot your password?")}</a> }
         })
     };
     view! { <div class="ways">{which}{links}{forgotten}</div> }.into_any()

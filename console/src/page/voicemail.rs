@@ -60,7 +60,7 @@ fn columns(found: Load<VoicemailPage>, unheard: RwSignal<i64>) -> Vec<Column<Row
         column(t("主叫", "Caller"), "num", |(one, _)| {
             let caller =
                 if one.caller.is_empty() { t("未知号码", "Withheld") } else { &one.caller };
-            view! { <a href=format!("/conversations/{}", one.conversation_id)>{caller.to_owned()}</a> }.into_any()
+            view! { <a href=crate::address::href(&format!("/conversations/{}", one.conversation_id))>{caller.to_owned()}</a> }.into_any()
         }),
         column(t("被叫", "Called"), "num", |(one, _)| one.called.clone().into_any()),
         column(t("语音导航", "Flow"), "", |(one, _)| one.flow.clone().into_any()),

@@ -117,7 +117,10 @@ fn agent_columns(actions: Actions) -> Vec<Column<AgentState>> {
         column(t("工号", "Agent"), "num", |one: &AgentState| one.agent_no.clone().into_any()),
         column(t("姓名", "Name"), "", |one| one.name.clone().into_any()),
         column(t("状态", "State"), "", |one| {
-            let call = one.conversation_id.as_ref().map(|id| format!("/conversations/{id}"));
+            let call = one
+                .conversation_id
+                .as_ref()
+                .map(|id| address::href(&format!("/conversations/{id}")));
             view! { <a href=call>{words::activity(&one.activity, one.pause_cause.as_deref())}</a> }
                 .into_any()
         }),

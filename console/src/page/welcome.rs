@@ -64,7 +64,7 @@ pub fn welcome() -> AnyView {
     // A link that is used or too old leads no further.
     let back = move || {
         let is_over = link.failure().is_some();
-        is_over.then(|| view! { <div class="ways"><a href="/">{t("返回登录", "Back to signing in")}</a></div> })
+        is_over.then(|| view! { <div class="ways"><a href=address::href("/")>{t("返回登录", "Back to signing in")}</a></div> })
     };
     view! { <main class="door" id="content">{link.show(inside)}{back}</main> }.into_any()
 }

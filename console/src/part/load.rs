@@ -167,7 +167,7 @@ pub fn trouble(failure: &Failure, again: Option<Box<dyn Fn() + Send + Sync>>) ->
     let problem = failure.problem.clone();
     let detail = problem.detail.filter(|detail| *detail != problem.title);
     let code = (!problem.error_code.is_empty()).then(|| {
-        let docs = format!("/docs/errors#{}", problem.code);
+        let docs = crate::address::href(&format!("/docs/errors#{}", problem.code));
         view! { <a href=docs target="_blank">{problem.error_code}</a> }
     });
     let request = (!problem.request_id.is_empty()).then(

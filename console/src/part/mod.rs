@@ -73,7 +73,7 @@ pub fn section(title: &'static str, content: AnyView) -> AnyView {
 
 /// A link that looks like a button; `icon` may be `""`.
 pub fn link(to: &str, sign: &'static str, text: &'static str) -> AnyView {
-    view! { <a class="button" href=to.to_owned()>{icon(sign)}{text}</a> }.into_any()
+    view! { <a class="button" href=crate::address::href(to)>{icon(sign)}{text}</a> }.into_any()
 }
 
 /// A key figure in a `figures` row. With `to`, it links to the details.
@@ -83,5 +83,6 @@ pub fn figure(
     value: String,
     note: AnyView,
 ) -> AnyView {
+    let to = to.map(crate::address::href);
     view! { <a class="panel" href=to><h2>{name}</h2><strong class="num">{value}</strong><p class="num">{note}</p></a> }.into_any()
 }

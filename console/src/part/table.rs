@@ -30,7 +30,7 @@ pub fn table<R>(rows: &[R], columns: &[Column<R>], open: Option<fn(&R) -> String
         .iter()
         .map(|column| view! { <th class=column.class scope="col">{column.title}</th> }.into_any());
     let rows = rows.iter().map(|row| {
-        let address = open.map(|open| open(row));
+        let address = open.map(|open| crate::address::href(&open(row)));
         let cells = columns.iter().enumerate().map(|(at, column)| {
             let cell = (column.cell)(row);
             // The first cell's link spans the row, by its style.

@@ -24,7 +24,7 @@ pub async fn load(handler: fn(&str, Value)) -> Result<(), JsValue> {
         return Ok(());
     }
     let script: HtmlElement = document().create_element("script")?.unchecked_into();
-    script.set_attribute("src", "/PhoneKit/js/PhoneKit.js")?;
+    script.set_attribute("src", &crate::address::href("/PhoneKit/js/PhoneKit.js"))?;
     let loaded = Promise::new(&mut |resolve, reject| {
         script.set_onload(Some(&resolve));
         script.set_onerror(Some(&reject));

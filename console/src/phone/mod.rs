@@ -179,7 +179,7 @@ async fn start(lang: &str) -> Result<String, Failure> {
     let mut params = json!(request.send().await.map_err(explain)?);
     kit::load(receive).await.map_err(|_| Failure::unreachable())?;
     let agent = params["agentNo"].as_str().unwrap_or_default().to_owned();
-    params["url"] = json!(window().location().origin().ok());
+    params["url"] = json!(address::base_url());
     params["lang"] = json!(lang);
     let state = invoke("init", params).await?;
     phone().is_signed_in.set_value(state["workStatus"] != "0");
@@ -231,7 +231,7 @@ fn receive(name: &str, event: Value) {
 
 /// PhoneKit's toolbar.
 pub fn bar() -> AnyView {
-    view! { <iframe class="phone-bar" title=t("电话条", "Phone bar") src="/PhoneKit/template/template.html"></iframe> }.into_any()
+    view! { <iframe class="phone-bar" title=t("电话条", "Phone bar") src=address::href("/PhoneKit/template/template.html")></iframe> }.into_any()
 }
 
 /// The phone bar on other pages, during a call and its wrap-up.

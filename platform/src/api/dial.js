@@ -1,7 +1,7 @@
 // docs/CLICK-TO-DIAL.md
 (() => {
 const me = document.currentScript, d = me.dataset, live = new Map(),
-base = new URL(me.src).origin + `/Accounts/${d.account}/Applications/${d.application}/ctc/Conversations`,
+base = new URL(`Accounts/${d.account}/Applications/${d.application}/ctc/Conversations`, me.src),
 // Why it ended, by its word.
 texts = {
  busy: ['busy', '\u5fd9\u7ebf'],

@@ -63,7 +63,7 @@ impl Handshake {
         let is_own_origin = is_same_host || public.as_deref() == Some(origin);
         let base_url = match (&public, request.header("x-forwarded-proto")) {
             _ if is_same_host && public.as_deref() != Some(origin) => {
-                origin.replacen("http", "ws", 1)
+                origin.replacen("http", "ws", 1) + app.settings().path_prefix()
             }
             (Some(_), _) => app.settings().public_url().replacen("http", "ws", 1),
             (None, Some("https" | "wss")) => format!("wss://{host}"),

@@ -13,6 +13,7 @@ use tracing::Instrument as _;
 use yunling_app::{App, trace_context};
 
 use super::observation::Observation;
+use super::prefix;
 use crate::api;
 
 const X_REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
@@ -57,6 +58,10 @@ impl<E: Endpoint> Endpoint for Guarded<E> {
     type Output = Response;
 
     async fn call(&self, mut request: Request) -> Result<Response> {
+        let path_prefix = self.app.settings().path_prefix();
+        if let Some(uri) = prefix::strip(path_prefix, request.uri()) {
+            *request.uri_mut() = uri;
+        }
         let id = RequestId::fresh(&self.app);
         request.extensions_mut().insert(id.clone());
         let span = tracing::info_span!(
@@ -91,6 +96,7 @@ impl<E: Endpoint> Endpoint for Guarded<E> {
         }
         .instrument(span)
         .await;
+        prefix::add(path_prefix, uri.path(), &mut response).await;
         secure(&mut response, &id);
         Ok(response)
     }

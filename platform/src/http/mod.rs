@@ -9,6 +9,7 @@ mod departure;
 mod guard;
 mod health;
 mod observation;
+mod prefix;
 
 use std::net::SocketAddr;
 use std::sync::Arc;

@@ -6,7 +6,11 @@
 use std::path::Path;
 use std::process::Command;
 
+use serde_json::json;
+
 use crate::support::dev::Dev;
+use crate::support::node::Node;
+use crate::support::tenant::{ACCOUNT, APPID, TOKEN};
 
 macro_rules! journeys {
     ($($name:ident)+) => {$(
@@ -51,13 +55,28 @@ fn what_needs_no_browser() {
     assert!(tested.status.success(), "{}", String::from_utf8_lossy(&tested.stdout));
 }
 
+#[tokio::test]
+async fn everything_works_under_a_path_prefix() {
+    let owner = json!({ "email": "admin@example.com", "password": "change-me", "role": "owner" });
+    let account = json!({
+        "sid": ACCOUNT, "token": TOKEN, "users": [owner], "applications": [{ "sid": APPID }],
+    });
+    let settings = json!({ "http": { "public_url": "http://127.0.0.1/voice" } });
+    let node = Node::start(&settings, &json!({ "accounts": [account] })).await;
+    travel_to(&node.url(), "everything_works_under_a_path_prefix");
+}
+
 /// Runs a journey with a product and a browser of its own.
 fn travel(journey: &str) {
     let dev = Dev::start();
+    travel_to(&dev.url, journey);
+}
+
+fn travel_to(url: &str, journey: &str) {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("../console/tests");
     let pictures = Path::new(env!("CARGO_TARGET_TMPDIR")).join("console");
     let travelled = Command::new("node")
-        .args(["run.mjs", journey, &dev.url])
+        .args(["run.mjs", journey, url])
         .arg(&pictures)
         .current_dir(tests)
         .output()

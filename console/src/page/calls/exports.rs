@@ -89,8 +89,10 @@ pub fn way_on(export: &CdrExport, stopped: impl Fn() + Clone + 'static) -> AnyVi
 
 /// A signed link. It names the server as customers know it; the file is on this one.
 fn download(export: &CdrExport) -> AnyView {
-    let path =
-        export.url.as_deref().and_then(|url| url.find("/export/").map(|at| url[at..].to_owned()));
+    let path = export
+        .url
+        .as_deref()
+        .and_then(|url| url.find("/export/").map(|at| crate::address::href(&url[at..])));
     path.map(|path| view! { <a class="button" href=path download="">{icon("export")}{t("下载", "Download")}</a> }).into_any()
 }
 

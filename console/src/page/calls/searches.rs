@@ -41,7 +41,7 @@ pub fn view() -> AnyView {
             let is_here = move || (now() == here).then_some("true");
             let drop = move |_| change(&|all| all.retain(|one| one.name != name));
             view! {
-                <li><a href=address::with_query("/calls", &search.query) aria-current=is_here>{icon("star")}{search.name}</a>
+                <li><a href=address::href(&address::with_query("/calls", &search.query)) aria-current=is_here>{icon("star")}{search.name}</a>
                 <button type="button" class="quiet" aria-label=t("删除", "Delete") on:click=drop>{icon("cross")}</button></li>
             }
             .into_any()

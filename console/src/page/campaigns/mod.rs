@@ -104,7 +104,7 @@ fn state(one: &CampaignSummary) -> AnyView {
         view! { <small class="soft" title=why>{t("跳过了 ", "left out ")}{time::when(at)}</small> }
     });
     let pattern = one.run_of.as_ref().map(|pattern| {
-        let to = format!("/campaigns/{}", part(pattern));
+        let to = crate::address::href(&format!("/campaigns/{}", part(pattern)));
         view! { <small><a href=to>{t("定期任务的一次", "a run of a recurring one")}</a></small> }
     });
     view! { <span class="stack">{state_of(&one.state)}{next}{skipped}{pattern}</span> }.into_any()

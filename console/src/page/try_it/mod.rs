@@ -120,7 +120,7 @@ fn inbox(applications: Load<ApplicationResources>) -> AnyView {
         let is_there = applications.get().is_some_and(|applications| has_inbox(&applications));
         is_there.then(|| {
             let text = t("回调收件箱", "Callback inbox");
-            view! { <a class="button" href="/dev/inbox/" target="_blank">{icon("callback")}{text}</a> }
+            view! { <a class="button" href=address::href("/dev/inbox/") target="_blank">{icon("callback")}{text}</a> }
         })
     })
     .into_any()

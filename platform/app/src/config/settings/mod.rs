@@ -336,6 +336,11 @@ impl Settings {
         self.database.copy_before_migration.then_some(Copies { folder, now })
     }
 
+    /// The path of `http.public_url` without a trailing slash: `/voice`, or empty.
+    pub fn path_prefix(&self) -> &str {
+        self.http.public_url.as_ref().map_or("", |url| url.path().trim_end_matches('/'))
+    }
+
     /// The base of links that go out, without a slash at its end.
     pub fn public_url(&self) -> String {
         match &self.http.public_url {
