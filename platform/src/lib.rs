@@ -17,4 +17,5 @@ mod oidc_client;
 mod ports;
 mod roles;
 mod smtp;
+mod systemd;
 mod telemetry;

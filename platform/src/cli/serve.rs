@@ -13,7 +13,7 @@ use yunling_domain::NodeNumber;
 use crate::node::Node;
 use crate::roles::Roles;
 use crate::telemetry::{Export, Traces};
-use crate::{http, logging};
+use crate::{http, logging, systemd};
 
 /// Run a node as its configuration says.
 #[derive(Debug, Args)]
@@ -69,10 +69,12 @@ async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
     };
     node.begin();
     tracing::info!(node = %node.app.settings().node.0, version = env!("CARGO_PKG_VERSION"), "ready");
+    systemd::notify("READY=1");
     tokio::select! {
         () = stop.cancelled() => {}
         () = node.lost.cancelled() => {}
     }
+    systemd::notify("STOPPING=1");
     tracing::info!(calls = node.live_calls(), "stopping: no new calls, the running ones may end");
     node.stop(server).await;
     Ok(())

@@ -22,6 +22,7 @@ mod crash_exports;
 mod crash_recovery;
 mod crash_workers;
 mod delivery_callbacks;
+mod deployment;
 mod doctor;
 mod faults;
 mod inbound;
