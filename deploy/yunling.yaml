@@ -28,11 +28,14 @@ database:
 
 http:
   # Required. The published surface, the admin API (/api/v1), /docs, /healthz and /metrics. No TLS
-  # here: put a reverse proxy in front of what the Internet sees.
+  # here: put a reverse proxy in front of what the Internet sees (see nginx.conf beside this file).
   listen: "127.0.0.1:8080"
   # How others reach this server; the base of links that go out. Default: http:// and `listen`.
   # It may end in a path, such as https://example.com/voice.
   public_url: "https://voice.example.com"
+  # A separate address for /metrics, which `listen` then does not serve. It also answers /healthz.
+  # Default: none.
+  # metrics_listen: "127.0.0.1:9464"
   # The reverse proxies in front. What they add to X-Forwarded-For says from where a request comes:
   # the limits on guessing passwords go by that. Each must set that header itself. Default: none.
   # trusted_proxies: ["127.0.0.1/32"]

@@ -47,6 +47,7 @@ pub(crate) const TESTS: &[Tool] = &[
     SIPP,
     Tool::new("baresip", &["baresip-core"], "is a caller and an agent's SIP phone in the tests"),
     Tool::new("twinkle-console", &["twinkle-console"], "is a second SIP phone in the tests"),
+    Tool::new("nginx", &["nginx-light"], "runs the sample proxy configuration in the tests"),
     Tool::new("curl", &["curl"], "runs the commands that `yunling dev` prints"),
     Tool::new(
         "initdb",
@@ -119,6 +120,9 @@ pub(crate) fn ensure(tools: &[Tool]) -> Result<()> {
     }
     run(apt().arg("update"))?;
     run(apt().args(["install", "--no-install-recommends"]).args(&packages))?;
+    if packages.contains(&"nginx-light") {
+        disable_nginx_service();
+    }
     for tool in missing {
         if !tool.is_there() {
             bail!(
@@ -152,13 +156,21 @@ fn no_server_of_the_package() {
     }
 }
 
-/// A program on the PATH, or among the newest PostgreSQL server's.
+/// The package that was just installed starts a server on port 80, but the tests run their own.
+/// Without systemd there is no unit to disable, so a failure is ignored.
+fn disable_nginx_service() {
+    let _ = Command::new("systemctl").args(["disable", "--now", "nginx"]).output();
+}
+
+/// A program on the PATH, in `/usr/sbin`, or among the newest PostgreSQL server's.
 pub(crate) fn find(program: &str) -> Option<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let versions = std::fs::read_dir(POSTGRES_VERSIONS).into_iter().flatten().flatten();
     let mut servers: Vec<PathBuf> = versions.map(|entry| entry.path().join("bin")).collect();
     servers.sort();
-    let folders = std::env::split_paths(&path).chain(servers.into_iter().rev());
+    let folders = std::env::split_paths(&path)
+        .chain([PathBuf::from("/usr/sbin")])
+        .chain(servers.into_iter().rev());
     folders.map(|folder| folder.join(program)).find(|file| is_executable(file))
 }
 

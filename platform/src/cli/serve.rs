@@ -1,5 +1,6 @@
 //! `yunling serve`: a node as its configuration says.
 
+use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use anyhow::Context as _;
@@ -52,14 +53,10 @@ impl Serve {
 async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
     let stop = stop_signal()?;
     // Bound before anything is dialled: a port that is in use is the likeliest trouble.
-    let listener = match http::bind(settings.http.listen).await {
-        Ok(listener) => Some(listener),
-        // Nobody sends such a node requests: beside another on one machine it does without.
-        Err(error) if !roles.api => {
-            tracing::warn!(error = format!("{error:#}"), "health and metrics are not served");
-            None
-        }
-        Err(error) => return Err(error),
+    let listener = bind("http.listen", settings.http.listen, roles).await?;
+    let metrics_listener = match settings.http.metrics_listen.as_deref() {
+        Some(address) => bind("http.metrics_listen", *address, roles).await?,
+        None => None,
     };
     let mut node = Node::start(settings, roles).await?;
     let server = match listener {
@@ -67,6 +64,7 @@ async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
         Some(listener) => Some(listener.serve_health(&node)),
         None => None,
     };
+    let metrics_server = metrics_listener.map(|listener| listener.serve_metrics(&node));
     node.begin();
     tracing::info!(node = %node.app.settings().node.0, version = env!("CARGO_PKG_VERSION"), "ready");
     systemd::notify("READY=1");
@@ -77,7 +75,26 @@ async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
     systemd::notify("STOPPING=1");
     tracing::info!(calls = node.live_calls(), "stopping: no new calls, the running ones may end");
     node.stop(server).await;
+    if let Some(server) = metrics_server {
+        server.stop().await;
+    }
     Ok(())
+}
+
+async fn bind(
+    key: &str,
+    address: SocketAddr,
+    roles: Roles,
+) -> anyhow::Result<Option<http::Listener>> {
+    match http::bind_for(key, address).await {
+        Ok(listener) => Ok(Some(listener)),
+        // Nobody sends such a node requests: beside another on one machine it does without.
+        Err(error) if !roles.api => {
+            tracing::warn!(error = format!("{error:#}"), "health and metrics are not served");
+            Ok(None)
+        }
+        Err(error) => Err(error),
+    }
 }
 
 /// Cancelled by SIGTERM or SIGINT; a second one ends the process at once.

@@ -53,13 +53,18 @@ pub(crate) struct Server {
 
 /// Binds the socket of the HTTP interfaces.
 pub(crate) async fn bind(address: SocketAddr) -> anyhow::Result<Listener> {
+    bind_for("http.listen", address).await
+}
+
+/// Binds the address of the setting `key`.
+pub(crate) async fn bind_for(key: &str, address: SocketAddr) -> anyhow::Result<Listener> {
     let acceptor = TcpListener::bind(address).into_acceptor().await.map_err(|error| {
         let problem = if error.kind() == std::io::ErrorKind::AddrInUse {
             "is in use: stop the other server there, or listen elsewhere"
         } else {
             "cannot be bound"
         };
-        anyhow::Error::new(error).context(format!("http.listen {address} {problem}"))
+        anyhow::Error::new(error).context(format!("{key} {address} {problem}"))
     })?;
     let bound = acceptor.local_addr().into_iter().find_map(|local| local.as_socket_addr().copied());
     Ok(Listener { acceptor, address: bound.unwrap_or(address) })
@@ -89,6 +94,12 @@ impl Listener {
         self.answer(routes.boxed())
     }
 
+    /// Serves `http.metrics_listen`.
+    pub(crate) fn serve_metrics(self, node: &Node) -> Server {
+        let routes = with_metrics(with_health(Route::new(), node), node);
+        self.answer(routes.with(guard::Guard(node.app.clone())).boxed())
+    }
+
     fn answer(self, endpoint: BoxEndpoint<'static, Response>) -> Server {
         let stop = CancellationToken::new();
         let stopped = stop.clone().cancelled_owned();
@@ -103,10 +114,20 @@ impl Listener {
 
 /// Adds what whoever watches over nodes asks for.
 fn watched(routes: Route, node: &Node) -> Route {
-    let health = Arc::new(health::Health::of(node));
-    routes
-        .at("/healthz", get(health::healthz).data(health))
-        .at("/metrics", get(metrics).data(node.metrics.clone()))
+    let routes = with_health(routes, node);
+    if node.app.settings().http.metrics_listen.is_some() {
+        routes
+    } else {
+        with_metrics(routes, node)
+    }
+}
+
+fn with_health(routes: Route, node: &Node) -> Route {
+    routes.at("/healthz", get(health::healthz).data(Arc::new(health::Health::of(node))))
+}
+
+fn with_metrics(routes: Route, node: &Node) -> Route {
+    routes.at("/metrics", get(metrics).data(node.metrics.clone()))
 }
 
 /// Everything that is served: these routes and the interfaces.

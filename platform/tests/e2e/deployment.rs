@@ -4,16 +4,25 @@
 
 use std::process::Command;
 
-use serde_json::json;
+use reqwest::{Client, Upgraded};
+use serde_json::{Value, json};
+use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixDatagram;
 use tokio::time::timeout;
 
-use crate::support::PATIENCE;
+use crate::support::handsets::{CALLEE_HZ, CALLER_HZ, Handset};
+use crate::support::nginx::Nginx;
 use crate::support::node::Node;
+use crate::support::ports::Ports;
 use crate::support::process::Process;
-use crate::support::tenant::{ACCOUNT, TOKEN};
+use crate::support::talks::{Talk, TalkWorld};
+use crate::support::tenant::{ACCOUNT, APPID, TOKEN};
+use crate::support::world::World;
+use crate::support::{PATIENCE, batch};
 
-async fn bare_node(settings: serde_json::Value) -> Node {
+const PASSWORD: &str = "a-long-enough-password";
+
+async fn bare_node(settings: Value) -> Node {
     Node::start(&settings, &json!({ "accounts": [{ "sid": ACCOUNT, "token": TOKEN }] })).await
 }
 
@@ -35,4 +44,150 @@ async fn systemd_is_told_when_the_node_is_ready_and_when_it_stops() {
     assert_eq!(node.healthz().await.unwrap().0, 200);
     assert!(process.terminate().await.success());
     assert_eq!(next_state().await, "STOPPING=1");
+}
+
+#[tokio::test]
+async fn metrics_have_their_own_listener_and_alarm_counters_start_at_zero() {
+    let ports = Ports::claim();
+    let address = format!("127.0.0.1:{}", ports.named(0));
+    let node = bare_node(json!({ "http": { "metrics_listen": address } })).await;
+    assert_eq!(node.api().get("/metrics").await.status, 404);
+    assert_eq!(node.api().get("/api/v1/calls/CA1").await.status, 404);
+    let client = Client::builder().no_proxy().build().unwrap();
+    let text = text_at(&client, &format!("http://{address}/metrics")).await;
+    for series in [
+        "yunling_endpoints_disabled_total{why=\"gone\"} 0\n",
+        "yunling_conversation_panics_total 0\n",
+        "yunling_jobs_given_up_total{queue=\"exports\"} 0\n",
+        "yunling_store_unsettled_commits_total 0\n",
+        "yunling_recordings_not_moved_total 0\n",
+        "# TYPE yunling_store_commit_seconds summary\n",
+        "# TYPE yunling_store_commit_duration_seconds histogram\n",
+        "# TYPE yunling_http_request_duration_seconds histogram\n",
+        "route=\"/api/v1/calls/{callId}\"",
+    ] {
+        assert!(text.contains(series), "{series} in {text}");
+    }
+    assert_eq!(text.matches("# HELP ").count(), text.matches("# TYPE ").count(), "{text}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_nginx_sample_passes_everything_but_metrics() {
+    Box::pin(through_nginx("")).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_nginx_sample_works_under_a_path_prefix() {
+    Box::pin(through_nginx("/voice")).await;
+}
+
+async fn through_nginx(prefix: &str) {
+    let ports = Ports::claim();
+    let origin = format!("https://127.0.0.1:{}", ports.named(0));
+    let base = format!("{origin}{prefix}");
+    let settings = json!({ "http": { "public_url": base, "trusted_proxies": ["127.0.0.1/32"] } });
+    let talks = Box::pin(TalkWorld::start(settings, |document| {
+        let account = &mut document["accounts"][0];
+        account["users"] =
+            json!([{ "email": "li@example.com", "password": PASSWORD, "role": "owner" }]);
+        account["agents"] = json!([{ "number": "1001", "password": PASSWORD }]);
+    }))
+    .await;
+    let nginx = Nginx::start(ports.named(0), prefix, &talks.world.node).await;
+    let client = &nginx.client;
+
+    for url in [format!("{origin}/metrics"), format!("{base}/metrics")] {
+        assert_eq!(client.get(url).send().await.unwrap().status(), 404);
+    }
+    check_pages(client, &origin, prefix).await;
+    check_cookie(client, &base, prefix).await;
+    check_websockets(client, &origin, &base).await;
+    check_event_stream(client, &base, &talks.world).await;
+
+    // 1.2 MB. The entries are duplicates, so only one call is made.
+    let body = batch::body(&vec!["13800770000".to_owned(); 100_000], &json!({}));
+    let request = client.post(format!("{base}{}", batch::path())).basic_auth(ACCOUNT, Some(TOKEN));
+    let reply = request.json(&body).send().await.unwrap().text().await.unwrap();
+    assert!(reply.contains(r#""statusCode":"0""#), "{reply}");
+}
+
+async fn text_at(client: &Client, url: &str) -> String {
+    client.get(url).send().await.unwrap().error_for_status().unwrap().text().await.unwrap()
+}
+
+async fn check_pages(client: &Client, origin: &str, prefix: &str) {
+    let base = format!("{origin}{prefix}");
+    for page in ["/", "/docs", "/docs/errors", "/docs/guides/en/first-notice"] {
+        let html = text_at(client, &format!("{base}{page}")).await;
+        for attribute in html.split("=\"/").skip(1) {
+            let path = format!("/{}", attribute.split('"').next().unwrap());
+            assert!(path.starts_with(&format!("{prefix}/")), "{page} links to {path}");
+        }
+    }
+    let redirect = client.get(format!("{base}/docs/guides")).send().await.unwrap();
+    text_at(client, &format!("{origin}{}", redirect.headers()["location"].to_str().unwrap())).await;
+    let document = text_at(client, &format!("{base}/docs/openapi.json")).await;
+    let document: Value = serde_json::from_str(&document).unwrap();
+    assert_eq!(document["servers"][0]["url"], format!("{prefix}/"));
+}
+
+async fn check_cookie(client: &Client, base: &str, prefix: &str) {
+    let login = json!({ "email": "li@example.com", "password": PASSWORD });
+    let reply = client.post(format!("{base}/api/v1/sessions")).json(&login).send().await.unwrap();
+    assert_eq!(reply.status(), 201);
+    let cookie = reply.headers()["set-cookie"].to_str().unwrap();
+    assert!(cookie.contains(&format!("; Path={prefix}/api/v1/sessions;")), "{cookie}");
+}
+
+async fn open_websocket(client: &Client, origin: &str, url: &str) -> Upgraded {
+    let request = client
+        .get(url.replacen("wss:", "https:", 1))
+        .header("origin", origin)
+        .header("connection", "Upgrade")
+        .header("upgrade", "websocket")
+        .header("sec-websocket-version", "13")
+        .header("sec-websocket-key", "dGhlIHNhbXBsZSBub25jZQ==");
+    let reply = request.send().await.unwrap();
+    assert_eq!(reply.status(), 101, "{url}");
+    reply.upgrade().await.unwrap()
+}
+
+/// Signs an agent in at `/cti`, then opens the SIP socket that the reply names.
+async fn check_websockets(client: &Client, origin: &str, base: &str) {
+    let mut cti = open_websocket(client, origin, &format!("{base}/cti")).await;
+    let params =
+        json!({ "appSid": APPID, "agentNo": "1001", "pwd": PASSWORD, "page": "page-0001" });
+    let auth = json!({ "id": 1, "op": "auth", "params": params }).to_string();
+    // A text frame with a 16-bit length and a mask of zeros (RFC 6455 §5.2).
+    let [high, low] = u16::try_from(auth.len()).unwrap().to_be_bytes();
+    cti.write_all(&[0x81, 0xfe, high, low, 0, 0, 0, 0]).await.unwrap();
+    cti.write_all(auth.as_bytes()).await.unwrap();
+    cti.flush().await.unwrap();
+    let length = match timeout(PATIENCE, cti.read_u16()).await.unwrap().unwrap() & 0x7f {
+        126 => cti.read_u16().await.unwrap(),
+        short => short,
+    };
+    let mut reply = vec![0; usize::from(length)];
+    cti.read_exact(&mut reply).await.unwrap();
+    let reply: Value = serde_json::from_slice(&reply).unwrap();
+    let sip = reply["data"]["wsAddr"].as_str().unwrap_or_default();
+    assert!(sip.starts_with(&format!("{}/sip/", base.replacen("https", "wss", 1))), "{reply}");
+    open_websocket(client, origin, sip).await;
+}
+
+/// An event arrives while the conversation, and so the stream, is still open.
+async fn check_event_stream(client: &Client, base: &str, world: &World) {
+    let caller = Handset::new(world.carrier(), "13800100051", CALLER_HZ, json!({})).await;
+    let callee = Handset::new(world.carrier(), "13800100052", CALLEE_HZ, json!({})).await;
+    let talk = Talk::start(world, &caller, &callee, &json!({})).await;
+    let url = format!("{base}/api/v1/conversations/{}/events", talk.sid);
+    let mut stream = client.get(url).basic_auth(ACCOUNT, Some(TOKEN)).send().await.unwrap();
+    let mut events = String::new();
+    while !events.contains("data:") {
+        let chunk = stream.chunk().await.unwrap().expect("the stream is open");
+        events += &String::from_utf8_lossy(&chunk);
+    }
+    assert_eq!(talk.cancel().await.body["statusCode"], "00000");
+    events += &stream.text().await.unwrap();
+    assert!(events.contains("talk_finished"), "{events}");
 }

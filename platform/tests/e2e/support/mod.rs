@@ -27,6 +27,7 @@ pub(crate) mod hearing;
 pub(crate) mod legs;
 pub(crate) mod lock;
 pub(crate) mod media;
+pub(crate) mod nginx;
 pub(crate) mod node;
 pub(crate) mod operator;
 pub(crate) mod phones;
