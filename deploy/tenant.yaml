@@ -112,7 +112,7 @@ accounts:
         # recording_url: "https://crm.example.com/yunling/recording"
         # recording_keep_days: 90
         # recording_link_s: 86400
-        # The media library: WAV, MP3, Ogg Vorbis or FLAC. `content` of a voice item and
+        # The media library: WAV, MP3, AAC (M4A), Ogg Vorbis or FLAC. `content` of a voice item and
         # `finishvoice` name these. They are brought to one loudness (-20 LUFS) but with
         # `normalise: false`. The API has them too: PUT /api/v1/applications/{appid}/media/{name}.
         # media:

@@ -1,8 +1,8 @@
 //! Why a file is not taken as audio: always the fault of whoever supplied it.
 
 /// What is taken, for messages.
-pub const ACCEPTED: &str = "WAV (PCM of 8 to 32 bits, float, A-law or µ-law), MP3, Ogg Vorbis or \
-                            FLAC, of 8 to 192 kHz and 1 to 8 channels";
+pub const ACCEPTED: &str = "WAV (PCM of 8 to 32 bits, float, A-law or µ-law), MP3, AAC (M4A), \
+                            Ogg Vorbis or FLAC, of 8 to 192 kHz and 1 to 8 channels";
 
 /// A file that is not taken as audio.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -46,6 +46,12 @@ pub enum AudioError {
         /// What stands at its end.
         found: &'static str,
     },
+    /// Files that were concatenated and cannot be decoded as one.
+    #[error("the {format} file is several files joined together: export them as one recording")]
+    Joined {
+        /// The file's format.
+        format: &'static str,
+    },
     /// A part that every WAV file needs is not there.
     #[error("the WAV file has no {0:?} chunk")]
     NoChunk(&'static str),
@@ -54,8 +60,9 @@ pub enum AudioError {
     BadHeader(&'static str),
     /// A coding of WAV that is not taken.
     #[error(
-        "unsupported coding (WAV format {format}, {bits} bits): expected PCM of 8, 16, 24 or 32 \
-         bits, float of 32 or 64 bits, A-law or µ-law"
+        "unsupported coding {name}(WAV format {format}, {bits} bits): expected PCM of 8, 16, 24 or \
+         32 bits, float of 32 or 64 bits, A-law or µ-law",
+        name = coding_name(.format)
     )]
     UnsupportedCoding {
         /// The format tag.
@@ -90,6 +97,21 @@ pub enum AudioError {
         /// The most that is taken, in seconds.
         limit_s: u64,
     },
+}
+
+/// The name of a WAV format tag (RFC 2361), followed by a space; empty for a rare one.
+fn coding_name(format: &u16) -> &'static str {
+    match *format {
+        0x02 => "Microsoft ADPCM ",
+        0x10 | 0x17 => "OKI ADPCM ",
+        0x11 => "IMA ADPCM ",
+        0x22 => "TrueSpeech ",
+        0x31 => "GSM 6.10 ",
+        0x40 | 0x45 | 0x64 => "G.726 ADPCM ",
+        0x50 | 0x55 => "MPEG audio ",
+        0x65 | 0x28F => "G.722 ",
+        _ => "",
+    }
 }
 
 impl AudioError {

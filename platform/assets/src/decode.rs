@@ -4,17 +4,18 @@
 use std::io::Cursor;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
+use symphonia::core::codecs::audio::well_known::CODEC_ID_AAC;
 use symphonia::core::codecs::audio::{AudioDecoder, AudioDecoderOptions};
 use symphonia::core::errors::Error;
 use symphonia::core::formats::{FormatOptions, FormatReader, TrackType};
-use symphonia::core::io::MediaSourceStream;
-use symphonia::default::codecs::{FlacDecoder, MpaDecoder, VorbisDecoder};
-use symphonia::default::formats::{FlacReader, MpaReader, OggReader};
+use symphonia::core::io::{MediaSource, MediaSourceStream, ReadOnlySource};
+use symphonia::default::codecs::{AacDecoder, FlacDecoder, MpaDecoder, VorbisDecoder};
+use symphonia::default::formats::{AdtsReader, FlacReader, IsoMp4Reader, MpaReader, OggReader};
 
 use crate::audio_error::AudioError;
-use crate::ogg_end;
 use crate::sniff::{AudioFormat, sniff};
 use crate::wav::Wav;
+use crate::{frames, mp4, ogg_end};
 
 /// What a file turned out to be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -60,10 +61,64 @@ pub(crate) fn decode(
     if bytes.starts_with(b"OggS") {
         ogg_end::check(format, bytes)?;
     }
+    if mp4::is_mp4(bytes) {
+        mp4::check(bytes)?;
+    }
+    if bytes.starts_with(b"fLaC") && bytes.windows(8).skip(1).any(starts_flac) {
+        return Err(AudioError::Joined { format: format.name() });
+    }
     // A decoder that panics was made to by this file: its sender's fault, and no reason to fall.
-    let decoding = AssertUnwindSafe(|| Stream::open(format, bytes)?.run(limit_s, sink));
+    let decoding = AssertUnwindSafe(|| decode_streams(format, bytes, limit_s, sink));
     catch_unwind(decoding)
         .unwrap_or_else(|_| Err(damaged(format, 0, "it makes the decoder stumble")))
+}
+
+/// The marker and the header of the STREAMINFO block (RFC 9639, section 8).
+fn starts_flac(bytes: &[u8]) -> bool {
+    matches!(bytes, [b'f', b'L', b'a', b'C', 0 | 0x80, 0, 0, 34])
+}
+
+/// What has been decoded of a file, over all of its streams.
+#[derive(Default)]
+struct Progress {
+    shape: Option<Shape>,
+    frames: u64,
+    left_out: u64,
+}
+
+fn decode_streams(
+    format: AudioFormat,
+    bytes: &[u8],
+    limit_s: u64,
+    sink: &mut dyn Sink,
+) -> Result<Decoded, AudioError> {
+    let mut progress = Progress::default();
+    if matches!(format, AudioFormat::Mp3 | AudioFormat::Aac) && !mp4::is_mp4(bytes) {
+        for part in frames::split(format, bytes)? {
+            // The reader estimates a length only for a source that can seek.
+            let source = Box::new(ReadOnlySource::new(Cursor::new(&part.bytes[..])));
+            let stream = Stream::open(format, &part.bytes, source)?;
+            stream.run(&mut progress, limit_s, sink)?;
+            progress.left_out += part.lost_samples;
+        }
+    } else {
+        let stream = Stream::open(format, bytes, Box::new(Cursor::new(bytes)))?;
+        stream.run(&mut progress, limit_s, sink)?;
+    }
+    let Progress { shape, frames, left_out } = progress;
+    let Some(shape) = shape else {
+        return Err(if left_out > 0 {
+            damaged(format, 0, "nothing of it can be decoded")
+        } else {
+            AudioError::Empty
+        });
+    };
+    let left_out_ms = left_out.saturating_mul(1000).div_ceil(shape.rate_hz.into());
+    if left_out as f64 > frames as f64 * MOST_DAMAGE && left_out_ms > ENDS_MS {
+        let why = format!("{left_out_ms} ms of it cannot be decoded");
+        return Err(damaged(format, frames * 1000 / u64::from(shape.rate_hz), why));
+    }
+    Ok(Decoded { shape, left_out_ms })
 }
 
 fn decode_wav(bytes: &[u8], limit_s: u64, sink: &mut dyn Sink) -> Result<Decoded, AudioError> {
@@ -90,12 +145,20 @@ struct Stream<'a> {
 }
 
 impl<'a> Stream<'a> {
-    fn open(format: AudioFormat, bytes: &'a [u8]) -> Result<Self, AudioError> {
+    fn open(
+        format: AudioFormat,
+        bytes: &[u8],
+        source: Box<dyn MediaSource + 'a>,
+    ) -> Result<Self, AudioError> {
         let refused = |error: Error| damaged(format, 0, error);
-        let source = MediaSourceStream::new(Box::new(Cursor::new(bytes)), Default::default());
+        let source = MediaSourceStream::new(source, Default::default());
         let options = FormatOptions::default();
         let reader: Box<dyn FormatReader + 'a> = match format {
             AudioFormat::Mp3 => Box::new(MpaReader::try_new(source, options).map_err(refused)?),
+            AudioFormat::Aac if mp4::is_mp4(bytes) => {
+                Box::new(IsoMp4Reader::try_new(source, options).map_err(refused)?)
+            }
+            AudioFormat::Aac => Box::new(AdtsReader::try_new(source, options).map_err(refused)?),
             AudioFormat::Flac if bytes.starts_with(b"fLaC") => {
                 Box::new(FlacReader::try_new(source, options).map_err(refused)?)
             }
@@ -104,7 +167,13 @@ impl<'a> Stream<'a> {
             }
             AudioFormat::Wav => unreachable!("WAV has a reader of its own"),
         };
-        let no_audio = || damaged(format, 0, "it has no audio");
+        let no_audio = || {
+            if format == AudioFormat::Aac {
+                AudioError::Unsupported { found: "MP4 without AAC audio" }
+            } else {
+                damaged(format, 0, "it has no audio")
+            }
+        };
         let track = reader.default_track(TrackType::Audio).ok_or_else(no_audio)?;
         let parameters = track.codec_params.as_ref().and_then(|parameters| parameters.audio());
         let parameters = parameters.ok_or_else(no_audio)?;
@@ -113,6 +182,14 @@ impl<'a> Stream<'a> {
             AudioFormat::Mp3 => {
                 Box::new(MpaDecoder::try_new(parameters, &options).map_err(refused)?)
             }
+            AudioFormat::Aac if parameters.codec != CODEC_ID_AAC => return Err(no_audio()),
+            AudioFormat::Aac => match AacDecoder::try_new(parameters, &options) {
+                Err(Error::Unsupported(_)) => {
+                    let found = "AAC other than mono or stereo AAC-LC, such as HE-AAC";
+                    return Err(AudioError::Unsupported { found });
+                }
+                decoder => Box::new(decoder.map_err(refused)?),
+            },
             AudioFormat::OggVorbis => {
                 Box::new(VorbisDecoder::try_new(parameters, &options).map_err(refused)?)
             }
@@ -125,10 +202,15 @@ impl<'a> Stream<'a> {
         Ok(Self { format, reader, decoder, track, declared })
     }
 
-    fn run(mut self, limit_s: u64, sink: &mut dyn Sink) -> Result<Decoded, AudioError> {
+    fn run(
+        mut self,
+        progress: &mut Progress,
+        limit_s: u64,
+        sink: &mut dyn Sink,
+    ) -> Result<(), AudioError> {
         let format = self.format;
-        let mut shape: Option<Shape> = None;
-        let (mut frames, mut left_out, mut empty) = (0_u64, 0_u64, 0_u32);
+        let Progress { mut shape, mut frames, mut left_out } = *progress;
+        let (before, mut empty) = (frames + left_out, 0_u32);
         let mut samples: Vec<f32> = Vec::new();
         let at_ms = |frames: u64, shape: &Option<Shape>| {
             shape.map_or(0, |shape| frames * 1000 / u64::from(shape.rate_hz))
@@ -190,25 +272,13 @@ impl<'a> Stream<'a> {
             audio.copy_to_vec_interleaved(&mut samples);
             sink.take(&samples);
         }
-        let Some(shape) = shape else {
-            return Err(if left_out > 0 {
-                damaged(format, 0, "nothing of it can be decoded")
-            } else {
-                AudioError::Empty
-            });
-        };
-        self.check_whole(shape, frames, left_out)?;
-        let left_out_ms = (left_out * 1000).div_ceil(shape.rate_hz.into());
-        Ok(Decoded { shape, left_out_ms })
+        *progress = Progress { shape, frames, left_out };
+        shape.map_or(Ok(()), |shape| self.check_length(shape, frames + left_out - before))
     }
 
-    fn check_whole(&self, shape: Shape, frames: u64, left_out: u64) -> Result<(), AudioError> {
+    fn check_length(&self, shape: Shape, frames: u64) -> Result<(), AudioError> {
         let ms = |frames: u64| frames.saturating_mul(1000) / u64::from(shape.rate_hz);
-        if left_out as f64 > frames as f64 * MOST_DAMAGE && ms(left_out) > ENDS_MS {
-            let why = format!("{} ms of it cannot be decoded", ms(left_out));
-            return Err(damaged(self.format, ms(frames), why));
-        }
-        let (present, declared) = (ms(frames + left_out), self.declared.map(ms));
+        let (present, declared) = (ms(frames), self.declared.map(ms));
         match declared.filter(|declared| present + ENDS_MS < *declared) {
             Some(declared) => Err(AudioError::Truncated {
                 format: self.format.name(),

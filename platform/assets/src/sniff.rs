@@ -2,6 +2,7 @@
 //! computer made of them.
 
 use crate::audio_error::AudioError;
+use crate::mp4::is_mp4;
 
 /// A format that is taken.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -14,6 +15,8 @@ pub enum AudioFormat {
     OggVorbis,
     /// FLAC, by itself or in Ogg.
     Flac,
+    /// AAC-LC, in MP4 (M4A) or ADTS.
+    Aac,
 }
 
 impl AudioFormat {
@@ -24,6 +27,7 @@ impl AudioFormat {
             Self::Mp3 => "MP3",
             Self::OggVorbis => "Ogg Vorbis",
             Self::Flac => "FLAC",
+            Self::Aac => "AAC",
         }
     }
 }
@@ -38,7 +42,7 @@ const KNOWN: [(&[u8], &str); 17] = [
     (b"\x1A\x45\xDF\xA3", "Matroska or WebM video"),
     (b"\x30\x26\xB2\x75\x8E\x66\xCF\x11", "a Windows Media file"),
     (b"FLV\x01", "Flash video"),
-    (b"ADIF", "AAC"),
+    (b"ADIF", "AAC in ADIF"),
     (b".snd", "a Sun audio file"),
     (b"\x7FELF", "a program"),
     (b"PK\x03\x04", "a ZIP archive or an Office document"),
@@ -71,8 +75,8 @@ pub(crate) fn sniff(bytes: &[u8]) -> Result<AudioFormat, AudioError> {
     if bytes.starts_with(b"fLaC") {
         return Ok(AudioFormat::Flac);
     }
-    if bytes.get(4..8) == Some(b"ftyp") {
-        return unsupported("MP4 (AAC audio, or video)");
+    if is_mp4(bytes) {
+        return Ok(AudioFormat::Aac);
     }
     if let Some((_, found)) = KNOWN.iter().find(|(magic, _)| bytes.starts_with(magic)) {
         return unsupported(found);
@@ -102,7 +106,7 @@ fn ogg(bytes: &[u8]) -> Result<AudioFormat, AudioError> {
 }
 
 /// What follows an ID3v2 tag, whose length has 7 bits a byte.
-fn after_id3(bytes: &[u8]) -> &[u8] {
+pub(crate) fn after_id3(bytes: &[u8]) -> &[u8] {
     if !bytes.starts_with(b"ID3") {
         return bytes;
     }
@@ -126,7 +130,7 @@ fn mpeg(bytes: &[u8]) -> Option<Result<AudioFormat, AudioError>> {
     let unsupported = |found| Some(Err(AudioError::Unsupported { found }));
     match (head >> 1) & 3 {
         0b01 => Some(Ok(AudioFormat::Mp3)),
-        0b00 if head & 0xF0 == 0xF0 => unsupported("AAC"),
+        0b00 if head & 0xF0 == 0xF0 => Some(Ok(AudioFormat::Aac)),
         0b10 => unsupported("MPEG audio of layer II"),
         0b11 => unsupported("MPEG audio of layer I"),
         _ => None,
@@ -164,9 +168,9 @@ mod tests {
             (b"fLaC\0".to_vec(), Ok(AudioFormat::Flac)),
             (vec![0xFF, 0xFB, 0x90, 0], Ok(AudioFormat::Mp3)),
             (tagged(&[0, 0, 0xFF, 0xF3, 0x40]), Ok(AudioFormat::Mp3)),
-            (tagged(&[0xFF, 0xF1, 0x50]), Err("AAC")),
+            (tagged(&[0xFF, 0xF1, 0x50]), Ok(AudioFormat::Aac)),
             (vec![0xFF, 0xFD, 0x90, 0], Err("MPEG audio of layer II")),
-            (b"\0\0\0\x20ftypM4A ".to_vec(), Err("MP4 (AAC audio, or video)")),
+            (b"\0\0\0\x20ftypM4A ".to_vec(), Ok(AudioFormat::Aac)),
             (b"<!DOCTYPE html>".to_vec(), Err("a text")),
             ("喂".repeat(200).into_bytes(), Err("a text")),
             (vec![7; 300], Err("of no known format")),

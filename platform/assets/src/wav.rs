@@ -19,8 +19,11 @@ const ALAW: u16 = 0x0006;
 const ULAW: u16 = 0x0007;
 const EXTENSIBLE: u16 = 0xFFFE;
 
-/// A length that writers to a pipe leave behind: the data goes on to the end of the file.
-const UNKNOWN_LENGTH: u32 = u32::MAX;
+/// Whether a data length is what a writer to a pipe leaves behind. FFmpeg writes the largest value;
+/// SoX, GStreamer and arecord write about 2 GiB, rounded to whole frames.
+fn is_placeholder(length: u32) -> bool {
+    matches!(length, 0x7FFF_0000..=0x8000_0000 | u32::MAX)
+}
 
 /// Frames that are decoded at a time.
 const BLOCK: usize = 4096;
@@ -200,11 +203,22 @@ fn chunks(bytes: &[u8]) -> Result<(Format, &[u8]), AudioError> {
         match &name {
             b"data" => {
                 let format = format.ok_or(AudioError::NoChunk("fmt "))?;
-                let data = match declared {
-                    UNKNOWN_LENGTH => Some(body),
-                    _ => body.get(..length),
-                };
-                let data = data.ok_or_else(|| cut_short("data", declared.into(), present))?;
+                // A recorder that never finalised the header leaves the RIFF length short too.
+                let riff = u32::from_le_bytes([bytes[4], bytes[5], bytes[6], bytes[7]]);
+                let is_unfinished = declared == 0
+                    && (is_placeholder(riff) || riff as usize <= bytes.len() - present);
+                if is_placeholder(declared) || is_unfinished {
+                    return Ok((format, body));
+                }
+                let (data, after) = body
+                    .split_at_checked(length)
+                    .ok_or_else(|| cut_short("data", declared.into(), present))?;
+                if after
+                    .windows(12)
+                    .any(|head| head.starts_with(b"RIFF") && head.ends_with(b"WAVE"))
+                {
+                    return Err(AudioError::Joined { format: "WAV" });
+                }
                 return Ok((format, data));
             }
             b"fmt " => format = Some(Format::parse(body.get(..length).unwrap_or(body))?),

@@ -402,8 +402,8 @@ error_codes! {
     13002 MEDIA_UNUSABLE "media_unusable" -4 422 TenantConfiguration
         "语音文件无法播放"
         "The voice file cannot be played"
-        "按错误详情换用 WAV、MP3、Ogg Vorbis 或 FLAC 文件"
-        "Use a WAV, MP3, Ogg Vorbis or FLAC file, as the detail says";
+        "按错误详情换用 WAV、MP3、M4A（AAC）、Ogg Vorbis 或 FLAC 文件"
+        "Use a WAV, MP3, M4A (AAC), Ogg Vorbis or FLAC file, as the detail says";
     13003 UNSPEAKABLE "unspeakable" -4 400 Client
         "内容与其类型不符，无法播报"
         "A content does not fit its type and cannot be spoken"

@@ -65,8 +65,8 @@ fn library(applications: &[(String, String)], application: Signal<String>) -> An
         empty(
             t("还没有语音文件", "There are no recordings yet"),
             t(
-                "上传 WAV、MP3、Ogg 或 FLAC，或者直接用麦克风录。",
-                "Upload WAV, MP3, Ogg or FLAC, or record one with the microphone.",
+                "上传 WAV、MP3、M4A（AAC）、Ogg 或 FLAC，或者直接用麦克风录。",
+                "Upload WAV, MP3, M4A (AAC), Ogg or FLAC, or record one with the microphone.",
             ),
             nothing(),
         )
@@ -126,7 +126,10 @@ fn upload(application: Signal<String>, open: RwSignal<bool>, found: Load<MediaPa
     let chosen = move || {
         recorded.get().is_none().then(|| {
             file("file", t("文件", "File"))
-                .hint(t("WAV、MP3、Ogg Vorbis 或 FLAC。", "WAV, MP3, Ogg Vorbis or FLAC."))
+                .hint(t(
+                    "WAV、MP3、M4A（AAC）、Ogg Vorbis 或 FLAC。",
+                    "WAV, MP3, M4A (AAC), Ogg Vorbis or FLAC.",
+                ))
                 .view(Some(work))
         })
     };

@@ -53,7 +53,7 @@ impl ImportRoom {
 /// What was found in a recording when it was taken in, as it is stored and shown.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct MediaReport {
-    /// `WAV`, `MP3`, `Ogg Vorbis` or `FLAC`.
+    /// `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`.
     pub format: String,
     /// The file's size.
     pub bytes: u64,

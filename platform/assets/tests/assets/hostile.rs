@@ -68,6 +68,15 @@ fn any_wav_is_taken_or_refused() {
 }
 
 #[test]
+fn any_aac_recording_is_taken_or_refused() {
+    let seeds = vec![
+        include_bytes!("../fixtures/speech.aac").to_vec(),
+        include_bytes!("../fixtures/speech.m4a").to_vec(),
+    ];
+    survive("media_aac", seeds, &["ftyp", "moov", "mdat", "moof", "stsz", "stts", "esds", "ID3"]);
+}
+
+#[test]
 fn any_compressed_recording_is_taken_or_refused() {
     let seeds = vec![
         include_bytes!("../fixtures/speech.mp3").to_vec(),

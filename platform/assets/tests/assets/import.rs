@@ -214,10 +214,8 @@ const GOLDEN: [&str; 4] = [
 
 #[test]
 fn what_is_not_taken_is_named() {
-    let cases: [(&str, &[u8], &str); 6] = [
+    let cases: [(&str, &[u8], &str); 4] = [
         ("Opus", include_bytes!("../fixtures/speech.opus"), "Opus in Ogg"),
-        ("AAC", include_bytes!("../fixtures/speech.aac"), "AAC"),
-        ("MP4", include_bytes!("../fixtures/speech.m4a"), "MP4 (AAC audio, or video)"),
         ("a page", b"<html><body>404</body></html>", "a text"),
         ("an image", b"\x89PNG\r\n\x1a\n", "an image"),
         ("noise", &[0x5A, 0x91, 0x07, 0x00, 0xC3, 0x11, 0x02, 0xEE], "of no known format"),

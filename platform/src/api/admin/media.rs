@@ -31,7 +31,7 @@ struct Media {
     sha256: String,
     /// How long it plays.
     length_ms: u32,
-    /// What the file is: `WAV`, `MP3`, `Ogg Vorbis` or `FLAC`.
+    /// What the file is: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`.
     #[oai(skip_serializing_if_is_none)]
     format: Option<String>,
     /// The file's size.
@@ -194,7 +194,7 @@ pub(super) struct MediaApi;
 impl MediaApi {
     /// Upload a recording
     ///
-    /// The body is the file: WAV (PCM, float, A-law, µ-law), MP3, Ogg Vorbis or FLAC, told by its
+    /// The body is the file: WAV (PCM, float, A-law, µ-law), MP3, AAC (M4A), Ogg Vorbis or FLAC, told by its
     /// content. It is mixed to mono, resampled to 8 kHz and brought to one loudness. A recording that
     /// had the name is replaced; calls that have begun keep what they began with. The same file again
     /// changes nothing, so an upload may simply be repeated. Needs the scope `media:write`.

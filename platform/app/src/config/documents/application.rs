@@ -76,7 +76,7 @@ document! {
     pub struct MediaFile {
         /// What `contents` calls it.
         pub name: Parsed<MediaName>,
-        /// An audio file: WAV, MP3, Ogg Vorbis or FLAC.
+        /// An audio file: WAV, MP3, AAC (M4A), Ogg Vorbis or FLAC.
         pub file: Option<PathBuf>,
         /// In its place the SHA-256 of a file that is there already, as resources show it.
         pub sha256: Option<String>,
