@@ -261,4 +261,10 @@ resources: ["./tenant.yaml", "/etc/yunling/more.yaml"]
             .collect();
         insta::assert_snapshot!(told.join("\n"));
     }
+
+    #[test]
+    fn a_byte_order_mark_is_ignored() {
+        let first = include_str!("../../../fixtures/node-bom.yaml");
+        assert_eq!(read(&format!("{first}{WHOLE}")).unwrap().media.max_length_s, 600);
+    }
 }

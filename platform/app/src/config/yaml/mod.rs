@@ -1,6 +1,7 @@
 //! Reading YAML that people write: typed, and strict about unknown keys. Every failure says the
 //! file, the line, the column, the field and what was expected there.
 
+mod lookalike;
 mod outline;
 mod path;
 mod scalar;
@@ -108,8 +109,9 @@ impl std::error::Error for FileErrors {}
 /// [`FileError`] with the place and the field.
 pub fn parse<T: DeserializeOwned>(file: &str, text: &str) -> Result<(T, Outline), FileError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let outline = Outline::scan(file, text)?;
-    Ok((serde_yaml::from_str(text).map_err(|error| explain(file, &error))?, outline))
+    let blame = |error| lookalike::blame(text, error);
+    let outline = Outline::scan(file, text).map_err(blame)?;
+    Ok((serde_yaml::from_str(text).map_err(|error| blame(explain(file, &error)))?, outline))
 }
 
 /// Takes serde_yaml's error apart: it prints `path: message at line L column C`.
@@ -207,5 +209,31 @@ mod tests {
         assert_eq!(outline.error_at(&path, "no").to_string(), "t.yaml:3:8 a[0].c: no");
         let absent = FieldPath::root().key("a").index(0).key("d");
         assert_eq!(outline.error_at(&absent, "no").to_string(), "t.yaml:2:5 a[0].d: no");
+    }
+
+    #[test]
+    fn tenant_files_are_read_or_refused_with_the_cause() {
+        let read = |text| crate::config::documents::read_sent("t.yaml", text).map(drop);
+        read(include_str!("../../../fixtures/tenant-bom.yaml")).unwrap();
+        let cases = [
+            (include_str!("../../../fixtures/tenant-duplicate-key.yaml"), 14, "duplicate key"),
+            (include_str!("../../../fixtures/tenant-fullwidth-colon.yaml"), 4, "full-width colon"),
+            (include_str!("../../../fixtures/tenant-nbsp.yaml"), 4, "no-break space"),
+            (include_str!("../../../fixtures/queue-nested.yaml"), 1, "nested more than"),
+            ("{ set：a }", 1, "full-width colon"),
+            ("set:\u{a0}a\naccounts: []", 1, "no-break space"),
+        ];
+        for (text, line, cause) in cases {
+            let said = read(text).unwrap_err().to_string();
+            assert!(said.starts_with(&format!("t.yaml:{line}:")) && said.contains(cause), "{said}");
+        }
+        let aliases = read(include_str!("../../../fixtures/flow-aliases.yaml")).unwrap_err();
+        assert!(aliases.to_string().contains("aliases expand"), "{aliases}");
+    }
+
+    #[test]
+    fn chinese_punctuation_in_values_is_not_blamed() {
+        let error = parse::<Sample>("t.yaml", "# 注意：\ntitle: A：售前，售后\n").unwrap_err();
+        assert!(error.problem.starts_with("unknown field `title`"), "{error}");
     }
 }

@@ -123,7 +123,7 @@ impl Scan {
         match event {
             EventData::Scalar { anchor, tag, value, .. } => {
                 let node = self.add(at, anchor, tag, value);
-                self.attach(node);
+                self.attach(node)?;
             }
             EventData::SequenceStart { anchor, tag, .. }
             | EventData::MappingStart { anchor, tag, .. } => {
@@ -134,7 +134,7 @@ impl Scan {
             EventData::SequenceEnd | EventData::MappingEnd => {
                 if let Some(Open { node, .. }) = self.open.pop() {
                     self.outline.nodes[node].depth += 1;
-                    self.attach(node);
+                    self.attach(node)?;
                 }
             }
             EventData::Alias { anchor } => self.alias(anchor)?,
@@ -185,8 +185,7 @@ impl Scan {
         }
         self.check_depth(self.outline.nodes[node].depth)?;
         self.expanded += self.outline.nodes[node].bytes;
-        self.attach(node);
-        Ok(())
+        self.attach(node)
     }
 
     fn check_depth(&self, more: usize) -> Result<(), String> {
@@ -197,18 +196,29 @@ impl Scan {
     }
 
     /// Makes a complete node the next key, value or item of its parent.
-    fn attach(&mut self, node: usize) {
-        let Some(parent) = self.open.last_mut() else { return };
+    fn attach(&mut self, node: usize) -> Result<(), String> {
+        let Some(parent) = self.open.last_mut() else { return Ok(()) };
         let nodes = &mut self.outline.nodes;
         nodes[parent.node].bytes += nodes[node].bytes;
         nodes[parent.node].depth = nodes[parent.node].depth.max(nodes[node].depth);
         let step = match parent.key.take() {
             Some(key) => Step::Key(nodes[key].text.clone()),
-            None if parent.is_map => return parent.key = Some(node),
+            None if parent.is_map => {
+                // serde_yaml would keep the last value of a map without a word.
+                let key = &nodes[node].text;
+                let first = self.outline.children.get(&(parent.node, Step::Key(key.clone())));
+                if first.is_some() && nodes[node].depth == 0 {
+                    let key: String = key.chars().take(64).collect();
+                    return Err(format!("duplicate key {key:?}: a map may have each key once"));
+                }
+                parent.key = Some(node);
+                return Ok(());
+            }
             None => Step::Index(parent.items),
         };
         parent.items += 1;
         self.outline.children.entry((parent.node, step)).or_insert(node);
+        Ok(())
     }
 }
 
@@ -234,6 +244,7 @@ mod tests {
             (format!("- &a [{}]\n- [{aliases}]", "[],".repeat(1_000)), "more than 4 MiB"),
             (format!("%TAG !t! {long}\n--- [{}]", "!t!a 1,".repeat(100)), "more than 4 MiB"),
             ("a: [!a, b]".to_owned(), "invalid tag"),
+            ("{1: a, \"1\": b}".to_owned(), "duplicate key"),
             ("&a [*a]".to_owned(), "inside its own anchor"),
             (format!("- &a x\n- &a y\n- [{aliases}]\n- &b {long}"), "defined twice"),
         ];
