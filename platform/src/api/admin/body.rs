@@ -39,7 +39,7 @@ impl<'a, T: ParseFromJSON, const LIMIT: usize> ApiExtractor<'a> for JsonBody<T, 
 }
 
 /// An empty body means `{}`.
-fn parse<T: ParseFromJSON>(bytes: &[u8]) -> Result<T, AppError> {
+pub(super) fn parse<T: ParseFromJSON>(bytes: &[u8]) -> Result<T, AppError> {
     let bytes = if bytes.is_empty() { b"{}" } else { bytes };
     let read = || -> Result<Value, AppError> {
         serde_json::from_slice(bytes)

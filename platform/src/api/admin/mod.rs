@@ -44,6 +44,7 @@ mod requests;
 pub(super) mod resources;
 mod secrets;
 mod sessions;
+mod spelling;
 mod system;
 mod timelines;
 mod trunks;

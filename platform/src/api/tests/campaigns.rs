@@ -157,6 +157,35 @@ async fn what_is_wrong_is_told_by_field() {
 }
 
 #[tokio::test]
+async fn misspelt_fields_are_refused_and_other_unknown_ones_reported() {
+    let world = World::open().await;
+    let path = format!("{CAMPAIGNS}/{}", made(&world).await);
+    let authorization = basic(ACCOUNT, TOKEN);
+    let window = json!({ "day": ["mon"], "from": "10:17", "to": "11:00" });
+    let rest = json!({ "belowPercent": 10, "overCalls": 50, "rest_min": 120 });
+    let misspelt = [
+        (json!({ "starts_at": "2099-01-05T09:00:00+08:00" }), "starts_at", "`startsAt`"),
+        (json!({ "window": [window] }), "window", "`windows`"),
+        (json!({ "holiday": ["2026-10-01"] }), "holiday", "`holidays`"),
+        (json!({ "windows": [window] }), "windows[0].day", "`days`"),
+        (json!({ "callerIds": { "rest": rest } }), "callerIds.rest.rest_min", "`restMin`"),
+    ];
+    for (method, path) in [(Method::POST, CAMPAIGNS), (Method::PUT, path.as_str())] {
+        for (changes, field, right) in &misspelt {
+            let got = world.ask(method.clone(), path, &authorization, definition(changes)).await;
+            assert_eq!((got.status, &got.body["field"]), (StatusCode::BAD_REQUEST, &json!(field)));
+            assert!(got.body["detail"].as_str().unwrap().contains(right), "{}", got.text);
+        }
+        let extra = definition(&json!({ "caps": { "owner": "x" }, "workdays": [] }));
+        let got = world.ask(method, path, &authorization, extra).await;
+        let warnings =
+            ["caps.owner", "workdays"].map(|at| format!("unknown field `{at}` was ignored"));
+        assert_eq!(got.body["warnings"], json!(warnings), "{}", got.text);
+    }
+    assert_eq!(world.read(&path).await.body.get("warnings"), None);
+}
+
+#[tokio::test]
 async fn the_do_not_call_list_is_kept() {
     let world = World::open().await;
     let path = "/api/v1/do-not-call";

@@ -24,12 +24,12 @@ use self::view::{
     CampaignSummary, UploadedList,
 };
 use super::Problem;
-use super::body::JsonBody;
 use super::caller::Caller;
 use super::csv_body::CsvBody;
 use super::csv_file::CsvFile;
 use super::once::{OnceAnswer, keyed};
 use super::query::page;
+use super::spelling::SpellChecked;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -50,8 +50,8 @@ pub(super) struct CampaignsApi;
 impl CampaignsApi {
     /// Make a campaign
     ///
-    /// A draft: give it its list, look at what it would do, then start it. Needs the scope
-    /// `notices:send`.
+    /// A draft: give it its list, look at what it would do, then start it. A misspelt field is
+    /// refused; other unknown fields are listed in `warnings`. Needs the scope `notices:send`.
     #[oai(
         path = "/api/v1/campaigns",
         method = "post",
@@ -65,11 +65,13 @@ impl CampaignsApi {
         /// Makes a repeat safe: the same request with the same key is answered the same, and done once.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
-        body: JsonBody<NewCampaign>,
+        body: SpellChecked<NewCampaign>,
     ) -> Result<OnceAnswer<CreatedAnswer>, Problem> {
-        let key = keyed(&idempotency_key, "", &body.0)?;
-        let made = create::run(&app, &caller.0, &body.0.definition()?, key).await?;
-        Ok(OnceAnswer::of(made, |view| CreatedAnswer::Created(Json(view.into()))))
+        let key = keyed(&idempotency_key, "", &body.value)?;
+        let made = create::run(&app, &caller.0, &body.value.definition()?, key).await?;
+        Ok(OnceAnswer::of(made, |view| {
+            CreatedAnswer::Created(Json(Campaign::with_warnings(view, body.warnings)))
+        }))
     }
 
     /// List campaigns
@@ -145,10 +147,11 @@ impl CampaignsApi {
         /// The campaign.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
-        body: JsonBody<NewCampaign>,
+        body: SpellChecked<NewCampaign>,
     ) -> Result<Json<Campaign>, Problem> {
-        let (id, definition) = (RequestId::new(campaign_id.0), body.0.definition()?);
-        Ok(Json(redefine::run(&app, &caller.0, &id, &definition).await?.into()))
+        let (id, definition) = (RequestId::new(campaign_id.0), body.value.definition()?);
+        let view = redefine::run(&app, &caller.0, &id, &definition).await?;
+        Ok(Json(Campaign::with_warnings(view, body.warnings)))
     }
 
     /// Upload a campaign's list

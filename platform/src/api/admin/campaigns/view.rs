@@ -125,6 +125,15 @@ pub(super) struct Campaign {
     progress: CampaignSummary,
     /// As it was asked for, with what was left out.
     definition: NewCampaign,
+    /// After a create or update: the unknown fields that were ignored, at most 50.
+    #[oai(skip_serializing_if_is_none)]
+    warnings: Option<Vec<String>>,
+}
+
+impl Campaign {
+    pub(super) fn with_warnings(view: CampaignView, warnings: Vec<String>) -> Self {
+        Self { warnings: (!warnings.is_empty()).then_some(warnings), ..Self::from(view) }
+    }
 }
 
 impl From<CampaignView> for Campaign {
@@ -132,6 +141,7 @@ impl From<CampaignView> for Campaign {
         Self {
             progress: CampaignSummary::from(&view.progress),
             definition: NewCampaign::shown(&view),
+            warnings: None,
         }
     }
 }
