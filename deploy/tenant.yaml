@@ -137,6 +137,7 @@ accounts:
     # schedules:
     #   - name: office
     #     hours: [{ days: [mon, tue, wed, thu, fri], from: "09:00", to: "18:00" }]
+    #     national_calendar: true                # also follow the operator's calls.national_calendar
     #     special_days:
     #       - { from: "2027-02-05", to: "2027-02-11", title: 春节 }
     #       - { from: "2027-02-14", title: 调休, hours: [{ from: "09:00", to: "18:00" }] }

@@ -159,6 +159,11 @@ calls:
   # The hours in which batches call, in their account's zone. Outside of them they stand still and go on
   # by themselves; captchas and single notices are sent at any hour. Left out: all day.
   # batch_hours: { from: "08:00", to: "21:00" }
+  # Public holidays and make-up workdays, for all accounts. Campaigns (nationalCalendar) and schedules
+  # (national_calendar) opt in. Add each year's dates on every node, and restart it.
+  # national_calendar:
+  #   holidays: [{ from: "2026-10-01", to: "2026-10-07" }, { from: "2027-01-01" }]
+  #   workdays: ["2026-09-20", "2026-10-10"]
   # How long SIGTERM waits for running calls to end by themselves, seconds.
   drain_s: 30
   # Whether this node runs queues and agents. In a cluster, leave it on for one node only.

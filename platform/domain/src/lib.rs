@@ -6,6 +6,7 @@
 
 pub mod admission;
 pub mod batch;
+pub mod calendar;
 pub mod call_cause;
 pub mod callback;
 pub mod campaign;

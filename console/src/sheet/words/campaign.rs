@@ -22,6 +22,8 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 w("windows", "呼叫时段", "Calling hours")
                     .hint("按被叫所在地的时间。不填则用平台允许的时段。", "In the callee's own time. None: whenever the platform allows it."),
                 w("holidays", "不呼叫的日期", "Days without calls").how(How::Date),
+                w("schedule", "工作时间", "Schedule").hint("只在该工作时间内呼叫，含其节假日和调休安排。", "Calls only while this schedule is open, including its holidays and make-up workdays.").how(How::Of("schedules")),
+                w("nationalCalendar", "遵循法定节假日", "Follow the national calendar").hint("法定节假日不呼叫，调休上班日照常呼叫。", "No calls on public holidays; make-up workdays count as weekdays."),
                 w("retries", "重拨", "Calling again").hint("每种结果各一条规则。", "A rule for each kind of outcome."),
                 w("caps", "每个号码的呼叫上限", "Most calls to one number").hint("账号内所有外呼任务合计。", "By all campaigns of the account together."),
                 w("callerIds", "显示号码", "Caller IDs").hint("不设置则用应用的第一个号码。", "Not set: the application's first one."),

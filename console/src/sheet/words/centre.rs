@@ -102,6 +102,10 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     w("hours", "每周", "Usual week")
                         .hint("没有时段的日子不营业。", "A day without hours is closed."),
                     w("special_days", "节假日和调休", "Special days"),
+                    w("national_calendar", "遵循法定节假日", "Follow the national calendar").hint(
+                        "使用平台统一的节假日和调休安排；上面单独设置的日期优先。",
+                        "Uses the platform's holidays and make-up workdays. Special days take precedence.",
+                    ),
                 ]
             }
         }

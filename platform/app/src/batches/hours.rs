@@ -3,7 +3,7 @@
 
 use crate::App;
 use std::collections::BTreeSet;
-use yunling_domain::campaign::{Opening, Schedule, Window};
+use yunling_domain::campaign::{Opening, Schedule, Window, Workdays};
 use yunling_domain::{AccountId, Micros};
 
 /// Until when the batches of an account stand still; nothing while they may call, and where the
@@ -17,6 +17,7 @@ pub fn closed_until(app: &App, account: &AccountId, now: Micros) -> Option<Micro
         ends_at: None,
         windows: vec![Window::daily(hours.from, hours.to)],
         holidays: BTreeSet::new(),
+        workdays: Workdays::default(),
     };
     match schedule.at(zone, now) {
         Opening::Opens { at, .. } => Some(at),

@@ -2,6 +2,7 @@
 //! that a pause, an entry in the do-not-call list, narrower hours or the rest of a caller ID hold for calls
 //! that wait for a line too.
 
+use super::feed::apply_hours;
 use crate::{App, AppError};
 use serde_json::Value;
 use yunling_domain::Lang;
@@ -97,8 +98,7 @@ fn is_open(app: &App, attempt: &NewAttempt, queue: &str) -> bool {
 /// The call's deadline is the end of the hours as they were when it was queued; the operator may have
 /// narrowed them since.
 fn is_in_hours(app: &App, attempt: &NewAttempt, mut rules: Rules) -> bool {
-    let hours = &app.settings().calls.campaign_hours;
-    rules.schedule.keep_within(hours.from, hours.to);
+    apply_hours(app, &attempt.account, &mut rules);
     Number::parse_dialable(&attempt.to_number).is_ok_and(|to| {
         matches!(rules.schedule.at(rules.zones.of(&to), app.clock().now()), Opening::Open { .. })
     })

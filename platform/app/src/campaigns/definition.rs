@@ -10,7 +10,7 @@ use std::fmt::Display;
 use std::str::FromStr;
 use yunling_domain::campaign::{
     CampaignContents, Caps, ContentTemplate, FillError, Lines, RestRule, RetryOn, RetryRule, Rules,
-    Schedule, TimeOfDay, Window, Zones,
+    Schedule, TimeOfDay, Window, Workdays, Zones,
 };
 use yunling_domain::centre::Name;
 use yunling_domain::contents::MAX_CONTENTS;
@@ -60,6 +60,10 @@ pub struct Definition {
     pub windows: Vec<WindowText>,
     /// Dates without calls.
     pub holidays: Vec<String>,
+    /// The schedule resource that must be open.
+    pub schedule: Option<String>,
+    /// Whether the operator's national calendar applies.
+    pub national_calendar: bool,
     /// The zone of callees whose number does not tell it; absent: the account's.
     pub zone: Option<String>,
     /// Zones by the beginning of numbers.
@@ -263,7 +267,7 @@ fn rules(
         Ok(RetryRule { on, after_min, other_caller_id })
     });
     Ok(Rules {
-        schedule: schedule(app, definition)?,
+        schedule: schedule(app, account, definition)?,
         zones,
         retries: retries.collect::<Result<_, AppError>>()?,
         caps: definition.caps,
@@ -298,7 +302,7 @@ fn lines(
     Ok(Lines { numbers: caller_ids(application, &pool.numbers)?, ..pool.clone() })
 }
 
-fn schedule(app: &App, definition: &Definition) -> Result<Schedule, AppError> {
+fn schedule(app: &App, account: &Account, definition: &Definition) -> Result<Schedule, AppError> {
     let windows = definition.windows.iter().enumerate().map(|(index, text)| {
         let days = text.days.iter().map(|day| {
             let expected = || bad(format!("windows[{index}].days"), "expected mon to sun");
@@ -324,7 +328,20 @@ fn schedule(app: &App, definition: &Definition) -> Result<Schedule, AppError> {
         ends_at: definition.ends_at,
         windows,
         holidays: holidays.collect::<Result<BTreeSet<_>, AppError>>()?,
+        workdays: workdays(account, definition)?,
     })
+}
+
+fn workdays(account: &Account, definition: &Definition) -> Result<Workdays, AppError> {
+    let name = definition.schedule.as_deref().map(str::trim).filter(|name| !name.is_empty());
+    if name.is_some_and(|name| !account.routing.schedules.contains_key(name)) {
+        return Err(bad("schedule", "the account has no schedule with this name"));
+    }
+    if definition.national_calendar && account.routing.calendar.is_empty() {
+        let problem = "the operator has not set a national calendar (calls.national_calendar)";
+        return Err(bad("nationalCalendar", problem));
+    }
+    Ok(Workdays::new(name.map(Name::from), definition.national_calendar))
 }
 
 /// The caller IDs as they are stored, each of which the application may show.

@@ -182,9 +182,15 @@ pub(super) fn rules_of(app: &App, campaign: &Campaign) -> Rules {
     let caps = directory.account(&campaign.account).map(|account| account.callee_caps);
     let mut rules = campaign.rules.clone();
     rules.caps = rules.caps.and(caps.unwrap_or_default());
+    apply_hours(app, &campaign.account, &mut rules);
+    rules
+}
+
+/// Applies the operator's hours, the schedule resource and the national calendar as they are now.
+pub(super) fn apply_hours(app: &App, account: &AccountId, rules: &mut Rules) {
     let hours = &app.settings().calls.campaign_hours;
     rules.schedule.keep_within(hours.from, hours.to);
-    rules
+    rules.schedule.load_workdays(&app.directory().routing_of(account), app.clock().now());
 }
 
 /// What the decision goes by.

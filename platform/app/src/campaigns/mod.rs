@@ -26,6 +26,8 @@ mod tests;
 #[cfg(test)]
 mod under_way_tests;
 pub mod upload_list;
+#[cfg(test)]
+mod workday_tests;
 
 pub use definition::{Definition, ItemText, RetryText, WindowText};
 pub use upload_list::{reset_lost_lists, reset_unfinished_lists};

@@ -134,6 +134,11 @@ fn changes(stands: &CampaignView, wanted: &Checked) -> Vec<&'static str> {
         ("endsAt", were.schedule.ends_at != are.schedule.ends_at),
         ("windows", were.schedule.windows != are.schedule.windows),
         ("holidays", were.schedule.holidays != are.schedule.holidays),
+        ("schedule", were.schedule.workdays.schedule != are.schedule.workdays.schedule),
+        (
+            "nationalCalendar",
+            were.schedule.workdays.national_calendar != are.schedule.workdays.national_calendar,
+        ),
         ("zones", were.zones != are.zones),
         ("retries", were.retries != are.retries),
         ("caps", were.caps != are.caps),

@@ -17,6 +17,7 @@ mod roster;
 mod rules;
 mod schedule;
 mod time_of_day;
+mod workdays;
 mod zones;
 
 pub use caps::{Caps, PastCall};
@@ -33,6 +34,7 @@ pub use rules::{RuleProblem, Rules};
 pub(crate) use schedule::midnight;
 pub use schedule::{Opening, Schedule, Window};
 pub use time_of_day::{BadTimeOfDay, TimeOfDay};
+pub use workdays::Workdays;
 pub use zones::Zones;
 
 /// The rule that is stored with attempts of a campaign that was paused before they were dialled.

@@ -69,6 +69,7 @@ fn rules() -> Rules {
                 window(&[Weekday::Sat], "10:00", "12:00"),
             ],
             holidays: (1..=7).map(|day| NaiveDate::from_ymd_opt(2026, 10, day).unwrap()).collect(),
+            workdays: Workdays::default(),
         },
         zones: Zones::with_default(Tz::Asia__Shanghai)
             .and("+1212".parse().unwrap(), Tz::America__New_York),

@@ -149,7 +149,7 @@ pub(super) mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
     use crate::Micros;
-    use crate::campaign::{RestRule, RetryOn, Window};
+    use crate::campaign::{RestRule, RetryOn, Window, Workdays};
     use chrono_tz::Tz;
 
     /// Nine to eight in Shanghai, nothing else.
@@ -160,6 +160,7 @@ pub(super) mod tests {
                 ends_at: None,
                 windows: vec![Window::daily("09:00".parse().unwrap(), "20:00".parse().unwrap())],
                 holidays: BTreeSet::new(),
+                workdays: Workdays::default(),
             },
             zones: Zones::with_default(Tz::Asia__Shanghai),
             retries: Vec::new(),

@@ -10,8 +10,10 @@ use chrono::{Utc, Weekday};
 use chrono_tz::Tz;
 use serde::{Deserialize, Serialize};
 
-use super::TimeOfDay;
+use super::{TimeOfDay, Workdays};
 use crate::Micros;
+use crate::calendar::make_up_weekday;
+use crate::centre::Routing;
 
 /// How far is looked ahead for an open day: longer than any run of holidays.
 const LOOK_DAYS: u64 = 400;
@@ -56,6 +58,9 @@ pub struct Schedule {
     /// Days in the callee's zone on which nobody is called.
     #[serde(default)]
     pub holidays: BTreeSet<NaiveDate>,
+    /// Further holidays, make-up workdays and hours; see [`Self::load_workdays`].
+    #[serde(default, skip_serializing_if = "Workdays::is_empty")]
+    pub workdays: Workdays,
 }
 
 /// Whether a schedule lets somebody be called.
@@ -87,6 +92,18 @@ impl Schedule {
         self.windows.retain(|window| window.from < window.to);
     }
 
+    /// Loads the schedule resource and calendar that it follows. If one is missing or never opens,
+    /// no hours are left: the numbers then wait until that is corrected.
+    pub fn load_workdays(&mut self, routing: &Routing, now: Micros) {
+        if self.workdays.is_empty() {
+            return;
+        }
+        let from = self.starts_at.map_or(now, |start| start.max(now));
+        if !self.workdays.load(routing) || self.next_span(routing.zone, from).is_none() {
+            self.windows.clear();
+        }
+    }
+
     /// Whether [`Self::keep_within`] has left it no hours before its end: its numbers wait for others then.
     pub fn waits_for_hours(&self, now: Micros) -> bool {
         self.windows.is_empty() && self.ends_at.is_none_or(|end| now < end)
@@ -113,17 +130,22 @@ impl Schedule {
     fn next_span(&self, zone: Tz, from: Micros) -> Option<(Micros, Micros)> {
         let today = local(zone, from).date();
         let days = (0..=LOOK_DAYS).map_while(|ahead| today.checked_add_days(Days::new(ahead)));
-        days.filter(|day| !self.holidays.contains(day))
+        days.filter(|day| !self.holidays.contains(day) && !self.workdays.is_holiday(*day))
             .find_map(|day| self.spans(zone, day).into_iter().find(|(_, closes)| *closes > from))
     }
 
     /// A day's open stretches in their order; what overlaps or meets is one.
     fn spans(&self, zone: Tz, day: NaiveDate) -> Vec<(Micros, Micros)> {
-        let windows = self.windows.iter().filter(|window| window.is_on(day.weekday()));
+        let weekday = if self.workdays.is_make_up_day(day) {
+            make_up_weekday(day, |day| self.windows.iter().any(|window| window.is_on(day)))
+        } else {
+            day.weekday()
+        };
+        let windows = self.windows.iter().filter(|window| window.is_on(weekday));
         let mut all: Vec<(Micros, Micros)> = windows
-            .map(|window| {
+            .flat_map(|window| {
                 let opens = instant(zone, day, window.from, Side::Opening);
-                (opens, instant(zone, day, window.to, Side::Closing))
+                self.workdays.clip(opens, instant(zone, day, window.to, Side::Closing))
             })
             .filter(|(opens, closes)| opens < closes)
             .collect();
@@ -142,12 +164,12 @@ impl Schedule {
 /// Which of two readings of a time that a clock shows twice is meant: always the one that keeps the
 /// window shorter.
 #[derive(Clone, Copy)]
-enum Side {
+pub(super) enum Side {
     Opening,
     Closing,
 }
 
-fn instant(zone: Tz, day: NaiveDate, time: TimeOfDay, side: Side) -> Micros {
+pub(super) fn instant(zone: Tz, day: NaiveDate, time: TimeOfDay, side: Side) -> Micros {
     let midnight = day.and_time(chrono::NaiveTime::MIN);
     let wanted = midnight + TimeDelta::minutes(i64::from(time.minutes()));
     let found = (0..=GAP_STEPS).find_map(|step| {
@@ -202,6 +224,7 @@ mod tests {
                 window(&[Weekday::Sat], "10:00", "11:00"),
             ],
             holidays: BTreeSet::from(["2026-10-01".parse().unwrap()]),
+            workdays: Workdays::default(),
         }
     }
 
@@ -319,6 +342,7 @@ mod tests {
                 ends_at: None,
                 windows: vec![Window { days: vec![day, day.succ()], from, to }],
                 holidays: BTreeSet::from([holiday]),
+                workdays: Workdays::default(),
             };
             let (begins, until) = match schedule.at(zone, now) {
                 Opening::Open { until } => (now, until),

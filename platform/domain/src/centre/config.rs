@@ -7,6 +7,7 @@ use std::sync::Arc;
 use chrono_tz::Tz;
 use serde::{Deserialize, Serialize};
 
+use crate::calendar::Calendar;
 use crate::campaign::{ContentTemplate, Variables};
 use crate::centre::{Flow, Opening, Schedule};
 use crate::contents::Content;
@@ -27,12 +28,16 @@ pub struct Routing {
     pub queues: BTreeMap<Name, Arc<Queue>>,
     pub agents: BTreeMap<Name, Arc<Agent>>,
     pub schedules: BTreeMap<Name, Arc<Schedule>>,
+    /// The node's national calendar; empty if it has none.
+    pub calendar: Arc<Calendar>,
 }
 
 impl Routing {
     /// The state of a schedule. A missing one is open, so that it turns no caller away.
     pub fn opening(&self, schedule: &str, now: Micros) -> Opening {
-        self.schedules.get(schedule).map_or(Opening::Open, |found| found.at(now, self.zone))
+        self.schedules
+            .get(schedule)
+            .map_or(Opening::Open, |found| found.at(now, self.zone, &self.calendar))
     }
 
     /// Whether a queue takes calls.

@@ -5,25 +5,28 @@ use chrono_tz::Tz;
 use serde::Deserialize;
 
 use crate::Micros;
+use crate::calendar::{Calendar, make_up_weekday};
 use crate::campaign::TimeOfDay;
 
 /// A stored schedule document.
-#[derive(Debug, Clone, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 pub struct Schedule {
     zone: Option<String>,
     hours: Vec<Hours>,
     #[serde(default)]
     special_days: Vec<SpecialDays>,
+    #[serde(default)]
+    national_calendar: bool,
 }
 
-#[derive(Debug, Clone, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 struct Hours {
     days: Option<Vec<Weekday>>,
     from: TimeOfDay,
     to: TimeOfDay,
 }
 
-#[derive(Debug, Clone, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 struct SpecialDays {
     from: NaiveDate,
     to: Option<NaiveDate>,
@@ -42,24 +45,61 @@ pub enum Opening {
     Holiday,
 }
 
+impl Hours {
+    fn is_on(&self, day: Weekday) -> bool {
+        self.days.as_ref().is_none_or(|days| days.contains(&day))
+    }
+}
+
 impl Schedule {
-    pub(super) fn at(&self, now: Micros, account_zone: Tz) -> Opening {
-        let local = now
-            .local(self.zone.as_ref().and_then(|zone| zone.parse().ok()).unwrap_or(account_zone));
+    pub(super) fn at(&self, now: Micros, account_zone: Tz, calendar: &Calendar) -> Opening {
+        let local = now.local(self.zone(account_zone));
         let (date, minute) = (local.date_naive(), local.hour() * 60 + local.minute());
-        let special = self
-            .special_days
-            .iter()
-            .find(|days| (days.from..=days.to.unwrap_or(days.from)).contains(&date));
-        let covers = |hours: &Hours| {
-            hours.days.as_ref().is_none_or(|days| days.contains(&date.weekday()))
-                && (u32::from(hours.from.minutes())..u32::from(hours.to.minutes()))
-                    .contains(&minute)
+        let covers = |(from, to): &(TimeOfDay, TimeOfDay)| {
+            (u32::from(from.minutes())..u32::from(to.minutes())).contains(&minute)
         };
-        match special.map(|days| &days.hours) {
-            Some(hours) if hours.is_empty() => Opening::Holiday,
-            hours if hours.unwrap_or(&self.hours).iter().any(covers) => Opening::Open,
-            _ => Opening::Closed,
+        match self.hours_on(date, self.national_calendar.then_some(calendar)) {
+            None => Opening::Holiday,
+            Some(hours) if hours.iter().any(covers) => Opening::Open,
+            Some(_) => Opening::Closed,
         }
+    }
+
+    pub(crate) fn zone(&self, account_zone: Tz) -> Tz {
+        self.zone.as_ref().and_then(|zone| zone.parse().ok()).unwrap_or(account_zone)
+    }
+
+    pub(crate) fn uses_calendar(&self) -> bool {
+        self.national_calendar
+    }
+
+    /// Whether the date is a special day with hours.
+    pub(crate) fn is_make_up_day(&self, date: NaiveDate) -> bool {
+        self.special(date).is_some_and(|days| !days.hours.is_empty())
+    }
+
+    /// The open hours of a date; `None` on a holiday. Special days override the calendar.
+    pub(crate) fn hours_on(
+        &self,
+        date: NaiveDate,
+        calendar: Option<&Calendar>,
+    ) -> Option<Vec<(TimeOfDay, TimeOfDay)>> {
+        let (hours, weekday) = match (self.special(date), calendar) {
+            (Some(days), _) if days.hours.is_empty() => return None,
+            (Some(days), _) => (&days.hours, date.weekday()),
+            (None, Some(calendar)) if calendar.is_holiday(date) => return None,
+            (None, Some(calendar)) if calendar.is_make_up_day(date) => {
+                let has_hours = |day| self.hours.iter().any(|hours| hours.is_on(day));
+                (&self.hours, make_up_weekday(date, has_hours))
+            }
+            (None, _) => (&self.hours, date.weekday()),
+        };
+        let today = hours.iter().filter(|hours| hours.is_on(weekday));
+        Some(today.map(|hours| (hours.from, hours.to)).collect())
+    }
+
+    fn special(&self, date: NaiveDate) -> Option<&SpecialDays> {
+        let mut all = self.special_days.iter();
+        all.find(|days| (days.from..=days.to.unwrap_or(days.from)).contains(&date))
     }
 }

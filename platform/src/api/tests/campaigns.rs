@@ -127,6 +127,19 @@ async fn a_campaign_is_changed_by_sending_what_was_read() {
 }
 
 #[tokio::test]
+async fn a_campaign_keeps_its_schedule_when_it_is_sent_back() {
+    let world = World::open().await;
+    let authorization = basic(ACCOUNT, TOKEN);
+    let office = json!({ "name": "office", "hours": [{ "from": "09:00", "to": "18:00" }] });
+    let got = world.ask(Method::PUT, "/api/v1/schedules/office", &authorization, office).await;
+    assert!(got.status.is_success(), "{}", got.text);
+    let got = post(&world, CAMPAIGNS, definition(&json!({ "schedule": "office" }))).await;
+    let path = format!("{CAMPAIGNS}/{}", got.body["progress"]["campaignId"].as_str().unwrap());
+    let got = world.ask(Method::PUT, &path, &authorization, got.body["definition"].clone()).await;
+    assert_eq!(got.body["definition"]["schedule"], "office", "{}", got.text);
+}
+
+#[tokio::test]
 async fn what_is_wrong_is_told_by_field() {
     let world = World::open().await;
     let cases = [
@@ -138,6 +151,8 @@ async fn what_is_wrong_is_told_by_field() {
         (json!({ "contents": [{ "type": "money", "content": "{a" }] }), "contents[0].content"),
         (json!({ "caps": { "aDay": 0 } }), "caps.aDay"),
         (json!({ "cron": "* * *" }), "cron"),
+        (json!({ "schedule": "nowhere" }), "schedule"),
+        (json!({ "nationalCalendar": true }), "nationalCalendar"),
         (json!({ "retries": [{ "on": "sometimes", "afterMin": [5] }] }), "retries[0].on"),
         (json!({ "retries": [{ "on": "busy", "afterMin": ["5"] }] }), "retries[0].afterMin[0]"),
     ];

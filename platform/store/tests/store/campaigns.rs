@@ -5,7 +5,7 @@
 use chrono_tz::Tz;
 use serde_json::json;
 use yunling_domain::campaign::{
-    CallResult, Caps, Lines, NumberResult, Rule, Rules, Schedule, Tries, Window, Zones,
+    CallResult, Caps, Lines, NumberResult, Rule, Rules, Schedule, Tries, Window, Workdays, Zones,
 };
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 use yunling_store::{
@@ -43,6 +43,7 @@ fn rules() -> Rules {
             ends_at: None,
             windows: vec![Window::daily(from, to)],
             holidays: [].into(),
+            workdays: Workdays::default(),
         },
         zones: Zones::with_default(Tz::Asia__Shanghai),
         retries: Vec::new(),

@@ -17,7 +17,9 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
+use yunling_domain::calendar::Calendar;
 use yunling_domain::campaign::{Caps, Lines};
+use yunling_domain::centre::Routing;
 use yunling_domain::policy::{CallerIdFacts, RouteTable, voice_destinations};
 use yunling_domain::{AccountId, ApplicationId, NumberFormat, admission};
 use yunling_store::trunk_states::Draining;
@@ -40,6 +42,7 @@ pub(crate) struct Ingredients<'a> {
     pub(crate) zone: chrono_tz::Tz,
     /// For accounts that name none.
     pub(crate) queue_max_len: u32,
+    pub(crate) calendar: &'a Arc<Calendar>,
     pub(crate) revisions: super::centre::Revisions,
 }
 
@@ -223,7 +226,10 @@ fn account(
         caller_id_pools: children.caller_id_pools.remove(id.as_str()).unwrap_or_default(),
         agent_phones: children.agent_phones.remove(id.as_str()).unwrap_or_default(),
         applications: applications.collect(),
-        routing: Arc::default(),
+        routing: Arc::new(Routing {
+            calendar: Arc::clone(ingredients.calendar),
+            ..Routing::default()
+        }),
         agent_secrets: HashMap::new(),
     }
 }

@@ -18,6 +18,9 @@ document! {
         pub hours: Vec<OpenHours>,
         /// Dates on which the usual week does not hold. Of two that hold a date the first one counts.
         pub special_days: Option<Vec<SpecialDays>>,
+        /// Follows the operator's national calendar: closed on its holidays, and open with Monday's
+        /// hours on its make-up workdays. `special_days` take precedence.
+        pub national_calendar: Option<bool>,
     }
 }
 

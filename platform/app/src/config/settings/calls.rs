@@ -2,6 +2,8 @@ use crate::config::documents::AreaCode;
 use crate::config::yaml::Parsed;
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use std::sync::Arc;
+use yunling_domain::calendar::Calendar;
 use yunling_domain::campaign::TimeOfDay;
 
 /// `calls:` — timers and limits of calls (RESOLUTIONS.md, "Voice surface" and "Why a leg failed").
@@ -36,6 +38,8 @@ pub struct Calls {
     pub campaign_hours: CampaignHours,
     /// The hours in which batches call, in their account's zone; absent: all day.
     pub batch_hours: Option<CampaignHours>,
+    /// Public holidays and make-up workdays, for campaigns and schedules that opt in.
+    pub national_calendar: Arc<Calendar>,
     /// How long shutdown waits for calls to end, seconds.
     pub drain_s: u32,
     /// Whether this node runs the contact centre. In a cluster, exactly one node may.
@@ -60,6 +64,7 @@ impl Default for Calls {
             batch_max_waiting: 1_000_000,
             campaign_hours: CampaignHours::default(),
             batch_hours: None,
+            national_calendar: Arc::default(),
             drain_s: 30,
             contact_centre: true,
             mobile_areas: BTreeMap::new(),

@@ -114,6 +114,9 @@ impl Settings {
                 return Some((field("calls", key), problem));
             }
         }
+        if let Some((key, problem)) = self.calls.national_calendar.problem() {
+            return Some((field("calls", "national_calendar").key(key), problem));
+        }
         let flood = self.sip.flood;
         let limits = [("per_source_per_s", flood.per_source_per_s), ("burst", flood.burst)];
         if let Some((key, found)) =
@@ -266,5 +269,21 @@ resources: ["./tenant.yaml", "/etc/yunling/more.yaml"]
     fn a_byte_order_mark_is_ignored() {
         let first = include_str!("../../../fixtures/node-bom.yaml");
         assert_eq!(read(&format!("{first}{WHOLE}")).unwrap().media.max_length_s, 600);
+    }
+
+    #[test]
+    fn a_national_calendar_is_read_and_checked() {
+        let with = |to: &str, workday: &str| {
+            let holidays = format!("holidays: [{{ from: 2026-10-01, to: {to} }}]");
+            read(&format!(
+                "{WHOLE}calls:\n  national_calendar:\n    {holidays}\n    workdays: [{workday}]"
+            ))
+        };
+        let calendar = with("2026-10-07", "2026-10-10").unwrap().calls.national_calendar;
+        assert!(calendar.is_holiday("2026-10-07".parse().unwrap()));
+        assert!(calendar.is_make_up_day("2026-10-10".parse().unwrap()));
+        let refused = |to, workday| with(to, workday).unwrap_err().path;
+        assert_eq!(refused("2026-09-07", "2026-10-10"), "calls.national_calendar.holidays");
+        assert_eq!(refused("2026-10-07", "2026-10-03"), "calls.national_calendar.workdays");
     }
 }

@@ -66,6 +66,14 @@ pub(super) struct NewCampaign {
     /// Dates in the callee's zone on which nobody is called.
     #[oai(default)]
     holidays: Vec<String>,
+    /// A `schedules` resource of the account. Calls are made only while it is open, including its
+    /// make-up workdays.
+    #[oai(skip_serializing_if_is_none)]
+    schedule: Option<String>,
+    /// Follows the operator's national calendar: no calls on its holidays, and Monday's hours on its
+    /// make-up workdays if `windows` cover Monday to Friday.
+    #[oai(skip_serializing_if_is_none)]
+    national_calendar: Option<bool>,
     /// The zone of callees whose number does not tell it; absent: the account's.
     #[oai(skip_serializing_if_is_none)]
     zone: Option<String>,
@@ -242,6 +250,8 @@ impl NewCampaign {
             ends_at,
             windows: self.windows.into_iter().map(CallingWindow::text).collect(),
             holidays: self.holidays,
+            schedule: self.schedule,
+            national_calendar: self.national_calendar.unwrap_or(false),
             zone: self.zone,
             zones: self.zones.into_iter().map(|one| (one.prefix, one.zone)).collect(),
             retries: self.retries.into_iter().map(CampaignRetry::text).collect(),
@@ -301,6 +311,8 @@ impl NewCampaign {
             ends_at: schedule.ends_at.map(shown),
             windows: schedule.windows.iter().map(CallingWindow::of).collect(),
             holidays: schedule.holidays.iter().map(ToString::to_string).collect(),
+            schedule: schedule.workdays.schedule.as_deref().map(str::to_owned),
+            national_calendar: schedule.workdays.national_calendar.then_some(true),
             zone: Some(rules.zones.default_zone().name().to_owned()),
             zones: zones.collect(),
             retries: retries.collect(),

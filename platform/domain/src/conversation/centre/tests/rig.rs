@@ -93,6 +93,7 @@ impl Rig {
             queues: documents(&config["queues"], "name", json!({})),
             agents: documents(&config["agents"], "number", agent),
             schedules: documents(&config["schedules"], "name", json!({})),
+            calendar: Arc::default(),
         });
         self.acd.configure(&self.routing, self.now);
         self.flush();
