@@ -49,6 +49,8 @@ words! {
         Lines "jsonl"
         /// A workbook.
         Workbook "xlsx"
+        /// A workbook whose times are date cells.
+        DatedWorkbook "xlsx_dates"
         /// No file: callbacks of up to 500 records each.
         Push "push"
     }
@@ -66,6 +68,16 @@ words! {
         Cancelled "cancelled"
         /// Its file was deleted when its time was over.
         Expired "expired"
+    }
+}
+
+impl ExportFormat {
+    /// The name in the API and in callbacks, where date cells are an option of `xlsx`.
+    pub const fn public_name(self) -> &'static str {
+        match self {
+            Self::DatedWorkbook => Self::Workbook.as_str(),
+            Self::Csv | Self::Lines | Self::Workbook | Self::Push => self.as_str(),
+        }
     }
 }
 

@@ -60,6 +60,7 @@ fn order(
     };
     form(work, fields.into_any(), t("导出", "Export"), move |values: Values| {
         let chosen = values.text("format");
+        let date_cells = (chosen == "xlsx").then_some(true);
         let notify_application = values.some("notifyApplication");
         if values.text("when") == "again" {
             // The time is the schedule's: each export has what began since the one before.
@@ -67,6 +68,7 @@ fn order(
             let order = CdrExportScheduleOrder {
                 conditions: Some(conditions),
                 cron: values.some("cron"),
+                date_cells,
                 format: CdrExportFormat::ALL.iter().copied().find(|one| one.as_str() == chosen),
                 notify_application,
                 zone: values.some("zone"),
@@ -77,7 +79,7 @@ fn order(
         } else {
             let format = CdrFileFormat::ALL.iter().copied().find(|one| one.as_str() == chosen);
             let conditions = Some(conditions::present());
-            let order = CdrExportOrder { conditions, format, notify_application };
+            let order = CdrExportOrder { conditions, date_cells, format, notify_application };
             work.run(create_cdr_export(&order).send(), move |export| exporting.set(Some(export)));
         }
     })

@@ -11,7 +11,7 @@ use yunling_app::cdrs::exports;
 use yunling_app::cdrs::exports::{ExportOrder, ScheduleOrder};
 use yunling_app::{App, AppError};
 use yunling_domain::ApplicationId;
-use yunling_domain::error_code::MISSING_PARAMETER;
+use yunling_domain::error_code::{BAD_PARAMETER, MISSING_PARAMETER};
 use yunling_store::export_schedules::Schedule;
 use yunling_store::exports::{Export, ExportFormat};
 
@@ -55,7 +55,7 @@ impl From<ExportFormat> for Format {
         match format {
             ExportFormat::Csv => Self::Csv,
             ExportFormat::Lines => Self::Jsonl,
-            ExportFormat::Workbook => Self::Xlsx,
+            ExportFormat::Workbook | ExportFormat::DatedWorkbook => Self::Xlsx,
             ExportFormat::Push => Self::Push,
         }
     }
@@ -89,6 +89,9 @@ impl From<FileFormat> for ExportFormat {
 pub(super) struct CdrExport {
     id: String,
     format: Format,
+    /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
+    #[oai(skip_serializing_if_is_none)]
+    date_cells: Option<bool>,
     /// `waiting`, `running`, `ready`, `failed`, `cancelled` or `expired`.
     state: String,
     /// Which records.
@@ -126,6 +129,7 @@ impl CdrExport {
         Self {
             url: exports::link_for(app, caller, &export),
             format: export.ordered.format.into(),
+            date_cells: shown_date_cells(export.ordered.format),
             state: export.state_at(app.clock().now()).as_str().to_owned(),
             conditions: Any(described(&export.ordered.filter)),
             schedule_id: export.ordered.schedule,
@@ -158,6 +162,9 @@ struct CdrExportPage {
 #[oai(rename = "CdrExportOrder", rename_all = "camelCase", deny_unknown_fields)]
 struct Order {
     format: Option<FileFormat>,
+    /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
+    #[oai(skip_serializing_if_is_none)]
+    date_cells: Option<bool>,
     /// The same as those of the list; absent: every record.
     conditions: Option<Conditions>,
     /// An application's `appSid`: its `cdr_url` gets the signed callback `cdr.export` when the file is
@@ -175,6 +182,9 @@ struct CdrExportSchedule {
     /// The zone of these.
     zone: String,
     format: Format,
+    /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
+    #[oai(skip_serializing_if_is_none)]
+    date_cells: Option<bool>,
     /// Which records.
     conditions: Any<Value>,
     created_at: String,
@@ -195,6 +205,7 @@ impl From<Schedule> for CdrExportSchedule {
             cron: schedule.cron,
             zone: schedule.zone,
             format: schedule.format.into(),
+            date_cells: shown_date_cells(schedule.format),
             created_at: shown(schedule.created_at),
             covered_to: shown(schedule.covered_to),
             next_at: shown(schedule.next_at),
@@ -221,6 +232,9 @@ struct ScheduleRequest {
     zone: Option<String>,
     /// `push` needs the scope `deliveries:resend` besides.
     format: Option<Format>,
+    /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
+    #[oai(skip_serializing_if_is_none)]
+    date_cells: Option<bool>,
     /// The same as those of the list. `since` and `until` are the schedule's: each export covers what
     /// began since the one before.
     conditions: Option<Conditions>,
@@ -277,8 +291,8 @@ impl CdrExportsApi {
         body: JsonBody<Order>,
     ) -> Result<OnceAnswer<Ordered>, Problem> {
         let key = keyed(&idempotency_key, "", &body.0)?;
-        let Order { format, conditions, notify_application } = body.0;
-        let wanted = wanted(format, conditions, notify_application)?;
+        let Order { format, date_cells, conditions, notify_application } = body.0;
+        let wanted = wanted(format, date_cells, conditions, notify_application)?;
         let ordered = exports::order(&app, &caller.0, wanted, key).await?;
         Ok(OnceAnswer::of(ordered, |export| {
             Ordered::Accepted(Json(CdrExport::of(&app, &caller.0, export)))
@@ -405,11 +419,12 @@ impl CdrExportsApi {
         body: JsonBody<ScheduleRequest>,
     ) -> Result<OnceAnswer<Scheduled>, Problem> {
         let key = keyed(&idempotency_key, "", &body.0)?;
-        let ScheduleRequest { cron, zone, format, conditions, notify_application } = body.0;
+        let ScheduleRequest { cron, zone, format, date_cells, conditions, notify_application } =
+            body.0;
         let wanted = ScheduleOrder {
             cron: cron.ok_or_else(|| missing("cron"))?,
             zone,
-            export: wanted(format, conditions, notify_application)?,
+            export: wanted(format, date_cells, conditions, notify_application)?,
         };
         let added = exports::add_schedule(&app, &caller.0, wanted, key).await?;
         Ok(OnceAnswer::of(added, |schedule| Scheduled::Created(Json(schedule.into()))))
@@ -458,14 +473,24 @@ impl CdrExportsApi {
 
 fn wanted(
     format: Option<impl Into<ExportFormat>>,
+    date_cells: Option<bool>,
     conditions: Option<Conditions>,
     notify_application: Option<String>,
 ) -> Result<ExportOrder, AppError> {
+    let format: ExportFormat = format.ok_or_else(|| missing("format"))?.into();
+    let has_dates = date_cells == Some(true);
+    if has_dates && format != ExportFormat::Workbook {
+        return Err(AppError::field(BAD_PARAMETER, "dateCells", "allowed only with format xlsx"));
+    }
     Ok(ExportOrder {
-        format: format.ok_or_else(|| missing("format"))?.into(),
+        format: if has_dates { ExportFormat::DatedWorkbook } else { format },
         filter: conditions.unwrap_or_default().filter()?,
         tells: notify_application.map(ApplicationId::new),
     })
+}
+
+fn shown_date_cells(format: ExportFormat) -> Option<bool> {
+    (format == ExportFormat::DatedWorkbook).then_some(true)
 }
 
 fn missing(field: &str) -> AppError {

@@ -260,6 +260,23 @@ async fn records_are_pushed_again() {
 }
 
 #[tokio::test]
+async fn date_cells_are_an_option_of_xlsx() {
+    let world = World::open().await;
+    for (path, mut order) in [
+        ("/api/v1/cdr-exports", json!({ "format": "xlsx", "dateCells": true })),
+        (
+            "/api/v1/cdr-export-schedules",
+            json!({ "format": "xlsx", "dateCells": true, "cron": "0 2 * * *" }),
+        ),
+    ] {
+        let got = ask(&world, Method::POST, path, order.clone()).await;
+        assert_eq!([&got.body["format"], &got.body["dateCells"]], [&json!("xlsx"), &json!(true)]);
+        order["format"] = json!("csv");
+        assert_eq!(ask(&world, Method::POST, path, order).await.body["field"], "dateCells");
+    }
+}
+
+#[tokio::test]
 async fn schedules_are_made_listed_and_deleted() {
     let world = World::open().await;
     let path = "/api/v1/cdr-export-schedules";

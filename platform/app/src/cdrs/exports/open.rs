@@ -80,7 +80,7 @@ pub async fn open(app: &App, export: &Export, range: Option<&str>) -> Result<Dow
             let detail = format!(
                 "its state is {}, its format {}",
                 state.as_str(),
-                export.ordered.format.as_str()
+                export.ordered.format.public_name()
             );
             return Err(AppError::new(EXPORT_NOT_READY).with_detail(detail));
         }

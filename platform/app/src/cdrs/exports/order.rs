@@ -40,9 +40,10 @@ impl ExportOrder {
     pub(super) fn sight<S: ScopeKind>(&self, caller: &Granted<S>) -> Visibility {
         match self.format {
             ExportFormat::Push => Visibility::CALLBACK,
-            ExportFormat::Csv | ExportFormat::Lines | ExportFormat::Workbook => {
-                Visibility::of_scopes(caller.scopes())
-            }
+            ExportFormat::Csv
+            | ExportFormat::Lines
+            | ExportFormat::Workbook
+            | ExportFormat::DatedWorkbook => Visibility::of_scopes(caller.scopes()),
         }
     }
 }
@@ -61,7 +62,10 @@ pub async fn order<S: ScopeKind>(
 ) -> Result<Once<Export>, AppError> {
     let route = match wanted.format {
         ExportFormat::Push => cdrs::push::ROUTE,
-        ExportFormat::Csv | ExportFormat::Lines | ExportFormat::Workbook => ROUTE,
+        ExportFormat::Csv
+        | ExportFormat::Lines
+        | ExportFormat::Workbook
+        | ExportFormat::DatedWorkbook => ROUTE,
     };
     let repeatable = Repeatable::new(app, caller, route, idempotency);
     let ordered = match repeatable.earlier().await? {
@@ -108,7 +112,7 @@ async fn store<S: ScopeKind>(
         action: "cdr_export.create".to_owned(),
         object: format!("cdr_export/{}", new.id),
         detail: json!({
-            "format": new.format.as_str(), "filter": new.filter,
+            "format": new.format.public_name(), "filter": new.filter,
             "notifyApplication": new.tells.as_ref().map(ToString::to_string),
         }),
     };

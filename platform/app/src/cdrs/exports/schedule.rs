@@ -116,7 +116,7 @@ async fn store<S: ScopeKind>(
         object: format!("cdr_export_schedule/{}", schedule.id),
         detail: json!({
             "cron": schedule.cron, "zone": schedule.zone, "filter": schedule.filter,
-            "format": schedule.format.as_str(),
+            "format": schedule.format.public_name(),
             "notifyApplication": schedule.tells.as_ref().map(ToString::to_string),
         }),
     };

@@ -71,7 +71,7 @@ pub(super) fn callback(
         "appSid": application.as_str(),
         "state": if end.failure.is_none() { "ready" } else { "failed" },
         "failure": end.failure.as_deref().unwrap_or_default(),
-        "format": ordered.format.as_str(),
+        "format": ordered.format.public_name(),
         "scheduleId": ordered.schedule.as_deref().unwrap_or_default(),
         "since": stamp(ordered.filter.started.from),
         "until": stamp(ordered.filter.started.to),

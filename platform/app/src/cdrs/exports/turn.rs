@@ -161,9 +161,10 @@ async fn one_turn(
     }
     let turn = match export.ordered.format {
         ExportFormat::Push => push::turn(app, export, &mut holder, pace).await,
-        ExportFormat::Csv | ExportFormat::Lines | ExportFormat::Workbook => {
-            file::turn(app, export, &mut holder, pace).await
-        }
+        ExportFormat::Csv
+        | ExportFormat::Lines
+        | ExportFormat::Workbook
+        | ExportFormat::DatedWorkbook => file::turn(app, export, &mut holder, pace).await,
     };
     match turn {
         Ok(TurnEnd::Complete { whole, in_objects }) => {

@@ -39,6 +39,11 @@ pub(super) fn is_number(column: usize) -> bool {
     matches!(NAMES.get(column), Some(&("callSeq" | "duration" | "recordingDuration")))
 }
 
+/// Columns of 14-digit times.
+pub(super) fn is_time(column: usize) -> bool {
+    matches!(NAMES.get(column), Some(&("startTime" | "ringTime" | "answerTime" | "stopTime")))
+}
+
 /// A row for each leg, newest first.
 pub(super) fn rows(record: &CdrObject) -> impl Iterator<Item = [&str; COLUMNS]> {
     record.cdrs.iter().map(move |leg| {

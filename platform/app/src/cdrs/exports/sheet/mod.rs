@@ -11,7 +11,7 @@ pub(super) use out::Out;
 
 use serde::{Deserialize, Serialize};
 use std::io;
-use workbook::Workbook;
+use workbook::{Times, Workbook};
 use yunling_domain::cdr::CdrObject;
 use yunling_domain::csv;
 use yunling_store::exports::ExportFormat;
@@ -45,7 +45,10 @@ impl Sheet {
                 Some(Self::Csv)
             }
             ExportFormat::Lines => Some(Self::Lines),
-            ExportFormat::Workbook => Some(Self::Workbook(Workbook::begin(out)?)),
+            ExportFormat::Workbook => Some(Self::Workbook(Workbook::begin(out, Times::Text)?)),
+            ExportFormat::DatedWorkbook => {
+                Some(Self::Workbook(Workbook::begin(out, Times::Dates)?))
+            }
             ExportFormat::Push => None,
         })
     }
@@ -94,7 +97,7 @@ pub(super) const fn extension(format: ExportFormat) -> &'static str {
     match format {
         ExportFormat::Csv => "csv",
         ExportFormat::Lines => "jsonl",
-        ExportFormat::Workbook => "xlsx",
+        ExportFormat::Workbook | ExportFormat::DatedWorkbook => "xlsx",
         ExportFormat::Push => "none",
     }
 }
@@ -104,7 +107,7 @@ pub(super) const fn media_type(format: ExportFormat) -> &'static str {
     match format {
         ExportFormat::Csv => "text/csv; charset=utf-8; header=present",
         ExportFormat::Lines => "application/jsonl; charset=utf-8",
-        ExportFormat::Workbook => {
+        ExportFormat::Workbook | ExportFormat::DatedWorkbook => {
             "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
         }
         ExportFormat::Push => "application/octet-stream",

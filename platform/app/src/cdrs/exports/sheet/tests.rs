@@ -5,7 +5,8 @@ use std::path::Path;
 use yunling_domain::Micros;
 use yunling_domain::cdr::{CdrFacts, CdrLegFacts};
 
-const FORMATS: [ExportFormat; 3] = [ExportFormat::Csv, ExportFormat::Lines, ExportFormat::Workbook];
+const FORMATS: [ExportFormat; 4] =
+    [ExportFormat::Csv, ExportFormat::Lines, ExportFormat::Workbook, ExportFormat::DatedWorkbook];
 
 fn record(n: u32) -> CdrObject {
     let (conversation, call) = (format!("CV{n}"), format!("CA{n}"));
@@ -173,4 +174,19 @@ fn a_workbook_is_an_archive_of_its_parts() {
     assert!(sheet.ends_with("</row></sheetData></worksheet>"));
     assert!(sheet.contains(">=\"订单\", &lt;b&gt;</t>"), "a text, and no formula");
     assert_eq!(sheet.matches("<c><v>9</v></c>").count(), 10, "durations are numbers");
+}
+
+#[test]
+fn times_are_date_cells_only_on_request() {
+    use calamine::{Data, Reader, Xlsx};
+
+    let start_time = |format| {
+        let mut workbook = Xlsx::new(std::io::Cursor::new(written(format, Some(2)))).unwrap();
+        workbook.worksheet_range("CDR 1").unwrap().get_value((1, 8)).unwrap().clone()
+    };
+    assert_eq!(start_time(ExportFormat::Workbook), Data::String("20261124140000".to_owned()));
+    let Data::DateTime(date) = start_time(ExportFormat::DatedWorkbook) else {
+        panic!("expected a date cell");
+    };
+    assert!((date.as_f64() - (46_350.0 + 14.0 / 24.0)).abs() < 1e-6, "{date:?}");
 }

@@ -2,8 +2,9 @@
 //! worksheets where one is full. Texts are texts: nothing in them is ever taken for a formula.
 
 use super::Out;
-use super::columns::{NAMES, is_number, rows};
+use super::columns::{NAMES, is_number, is_time, rows};
 use super::zip::Zip;
+use chrono::NaiveDateTime;
 use serde::{Deserialize, Serialize};
 use std::io;
 use yunling_domain::cdr::CdrObject;
@@ -20,6 +21,33 @@ const MAIN: &str = "http://schemas.openxmlformats.org/spreadsheetml/2006/main";
 const RELATIONS: &str = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
 const PACKAGE: &str = "http://schemas.openxmlformats.org/package/2006";
 
+/// 1970-01-01 as spreadsheets count days.
+const UNIX_EPOCH_DAY: f64 = 25_569.0;
+/// Cell format 1 is a date and time. Excel requires the other default entries.
+const STYLES: &str = "<numFmts count=\"1\">\
+    <numFmt numFmtId=\"164\" formatCode=\"yyyy\\-mm\\-dd\\ hh:mm:ss\"/></numFmts>\
+    <fonts count=\"1\"><font><sz val=\"11\"/><name val=\"Calibri\"/></font></fonts>\
+    <fills count=\"2\"><fill><patternFill patternType=\"none\"/></fill>\
+    <fill><patternFill patternType=\"gray125\"/></fill></fills>\
+    <borders count=\"1\"><border><left/><right/><top/><bottom/><diagonal/></border></borders>\
+    <cellStyleXfs count=\"1\">\
+    <xf numFmtId=\"0\" fontId=\"0\" fillId=\"0\" borderId=\"0\"/></cellStyleXfs>\
+    <cellXfs count=\"2\"><xf numFmtId=\"0\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\"/>\
+    <xf numFmtId=\"164\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" \
+    applyNumberFormat=\"1\"/></cellXfs>\
+    <cellStyles count=\"1\"><cellStyle name=\"Normal\" xfId=\"0\" builtinId=\"0\"/></cellStyles>";
+
+/// How times are written.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Times {
+    /// 14 digits, as in the API.
+    #[default]
+    Text,
+    /// Date cells.
+    Dates,
+}
+
 /// A workbook in the making.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(in crate::cdrs::exports) struct Workbook {
@@ -27,11 +55,13 @@ pub(in crate::cdrs::exports) struct Workbook {
     sheets: u32,
     /// Of the worksheet, its head among them.
     rows: u32,
+    #[serde(default)]
+    times: Times,
 }
 
 impl Workbook {
-    pub(super) fn begin(out: &mut Out) -> io::Result<Self> {
-        let mut workbook = Self { zip: Zip::default(), sheets: 0, rows: 0 };
+    pub(super) fn begin(out: &mut Out, times: Times) -> io::Result<Self> {
+        let mut workbook = Self { zip: Zip::default(), sheets: 0, rows: 0, times };
         workbook.begin_sheet(out)?;
         Ok(workbook)
     }
@@ -47,7 +77,7 @@ impl Workbook {
                 self.end_sheet(out)?;
                 self.begin_sheet(out)?;
             }
-            push_row(&mut text, &row, is_number);
+            push_row(&mut text, &row, is_number, self.times);
             self.rows += 1;
         }
         if text.is_empty() { Ok(()) } else { self.zip.write(out, text.as_bytes()) }
@@ -68,8 +98,19 @@ impl Workbook {
         self.sheets += 1;
         self.rows = 1;
         self.zip.begin(out, &format!("xl/worksheets/sheet{}.xml", self.sheets))?;
-        let mut text = format!("{HEAD}<worksheet xmlns=\"{MAIN}\"><sheetData>");
-        push_row(&mut text, &NAMES, |_| false);
+        let mut text = format!("{HEAD}<worksheet xmlns=\"{MAIN}\">");
+        if self.times == Times::Dates {
+            // A date in a column of the default width is shown as ####.
+            text.push_str("<cols>");
+            for n in (1..=NAMES.len()).filter(|n| is_time(n - 1)) {
+                text.push_str(&format!(
+                    "<col min=\"{n}\" max=\"{n}\" width=\"20\" customWidth=\"1\"/>"
+                ));
+            }
+            text.push_str("</cols>");
+        }
+        text.push_str("<sheetData>");
+        push_row(&mut text, &NAMES, |_| false, Times::Text);
         self.zip.write(out, text.as_bytes())
     }
 
@@ -78,22 +119,34 @@ impl Workbook {
         self.zip.end(out)
     }
 
-    fn frame(&self) -> [(&'static str, String); 4] {
+    fn frame(&self) -> Vec<(&'static str, String)> {
         let each = |one: fn(u32) -> String| (1..=self.sheets).map(one).collect::<String>();
         let names = each(|n| format!("<sheet name=\"CDR {n}\" sheetId=\"{n}\" r:id=\"rId{n}\"/>"));
-        let parts = each(|n| {
+        let mut parts = each(|n| {
             format!(
                 "<Override PartName=\"/xl/worksheets/sheet{n}.xml\" ContentType=\"application/vnd.\
                  openxmlformats-officedocument.spreadsheetml.worksheet+xml\"/>"
             )
         });
-        let relations = each(|n| {
+        let mut relations = each(|n| {
             format!(
                 "<Relationship Id=\"rId{n}\" Type=\"{RELATIONS}/worksheet\" \
                  Target=\"worksheets/sheet{n}.xml\"/>"
             )
         });
-        [
+        let mut files = Vec::new();
+        if self.times == Times::Dates {
+            parts.push_str(
+                "<Override PartName=\"/xl/styles.xml\" ContentType=\"application/vnd.\
+                 openxmlformats-officedocument.spreadsheetml.styles+xml\"/>",
+            );
+            relations.push_str(&format!(
+                "<Relationship Id=\"styles\" Type=\"{RELATIONS}/styles\" Target=\"styles.xml\"/>"
+            ));
+            let styles = format!("{HEAD}<styleSheet xmlns=\"{MAIN}\">{STYLES}</styleSheet>");
+            files.push(("xl/styles.xml", styles));
+        }
+        files.extend([
             (
                 "xl/workbook.xml",
                 format!(
@@ -126,15 +179,21 @@ impl Workbook {
                      openxmlformats-officedocument.spreadsheetml.sheet.main+xml\"/>{parts}</Types>"
                 ),
             ),
-        ]
+        ]);
+        files
     }
 }
 
-fn push_row(to: &mut String, fields: &[&str], is_number: impl Fn(usize) -> bool) {
+fn push_row(to: &mut String, fields: &[&str], is_number: impl Fn(usize) -> bool, times: Times) {
     to.push_str("<row>");
     for (column, field) in fields.iter().enumerate() {
         if field.is_empty() {
             to.push_str("<c/>");
+        } else if times == Times::Dates
+            && is_time(column)
+            && let Some(days) = serial_date(field)
+        {
+            to.push_str(&format!("<c s=\"1\"><v>{days}</v></c>"));
         } else if is_number(column) && field.bytes().all(|byte| byte.is_ascii_digit()) {
             to.push_str("<c><v>");
             to.push_str(field);
@@ -148,23 +207,42 @@ fn push_row(to: &mut String, fields: &[&str], is_number: impl Fn(usize) -> bool)
     to.push_str("</row>");
 }
 
+/// A 14-digit local time in days, as spreadsheets store dates.
+fn serial_date(stamp: &str) -> Option<f64> {
+    let time = NaiveDateTime::parse_from_str(stamp, "%Y%m%d%H%M%S").ok()?;
+    Some(UNIX_EPOCH_DAY + time.and_utc().timestamp() as f64 / 86_400.0)
+}
+
 /// What XML cannot hold is written as spreadsheets do (ECMA-376 part 1, 22.9.2.19 ST_Xstring).
 fn push_text(to: &mut String, text: &str) {
     let mut room = MAX_CELL;
-    for letter in text.chars() {
+    for (at, letter) in text.char_indices() {
         let Some(rest) = room.checked_sub(letter.len_utf16()) else { return };
         room = rest;
         match letter {
             '&' => to.push_str("&amp;"),
             '<' => to.push_str("&lt;"),
             '>' => to.push_str("&gt;"),
-            '\t' | '\n' => to.push(letter),
-            '\0'..='\x1f' | '\u{fffe}' | '\u{ffff}' => {
+            _ if needs_escape(letter) || looks_escaped(&text[at..]) => {
                 to.push_str(&format!("_x{:04X}_", u32::from(letter)));
             }
             _ => to.push(letter),
         }
     }
+}
+
+fn needs_escape(letter: char) -> bool {
+    matches!(letter, '\0'..='\x08' | '\x0b'..='\x1f' | '\u{fffe}' | '\u{ffff}')
+}
+
+/// Whether the text, once written, would start with `_xHHHH_`.
+fn looks_escaped(text: &str) -> bool {
+    let Some((digits, rest)) = text.strip_prefix("_x").and_then(|rest| rest.split_at_checked(4))
+    else {
+        return false;
+    };
+    digits.bytes().all(|byte| byte.is_ascii_hexdigit())
+        && rest.starts_with(|next: char| next == '_' || needs_escape(next))
 }
 
 #[cfg(test)]
@@ -177,6 +255,9 @@ mod tests {
             ("=1+1", "=1+1"),
             ("a<b>&c", "a&lt;b&gt;&amp;c"),
             ("订单\u{1}", "订单_x0001_"),
+            ("sku_x0041_b", "sku_x005F_x0041_b"),
+            ("_x0041_x0042\u{1}", "_x005F_x0041_x005F_x0042_x0001_"),
+            ("a_x41_b_x0041", "a_x41_b_x0041"),
             ("\r\n", "_x000D_\n"),
         ];
         for (text, written) in cases {
@@ -192,7 +273,7 @@ mod tests {
     #[test]
     fn only_digits_are_numbers() {
         let mut to = String::new();
-        push_row(&mut to, &["7", "x", ""], |_| true);
+        push_row(&mut to, &["7", "x", ""], |_| true, Times::Text);
         let text = "<c t=\"inlineStr\"><is><t xml:space=\"preserve\">x</t></is></c>";
         assert_eq!(to, format!("<row><c><v>7</v></c>{text}<c/></row>"));
     }
