@@ -3,7 +3,7 @@
 //! Each field is `*`, a number, a range `1-5`, any of these with a step `/2`, or several with commas
 //! between; months and days of the week may be given by their first three letters, and 7 is Sunday
 //! too. Where both the day of the month and the day of the week are limited, a day that fits either
-//! is meant (POSIX, crontab).
+//! is meant (POSIX, crontab). Shortcuts such as `@daily` stand for all five fields.
 
 use std::fmt;
 use std::str::FromStr;
@@ -25,6 +25,16 @@ const FIELDS: [(&str, &str); 5] = [
     ("day of the month", "1 to 31"),
     ("month", "1 to 12"),
     ("day of the week", "0 to 7"),
+];
+/// The shortcuts of crontab(5) that name a time.
+const SHORTCUTS: [(&str, &str); 7] = [
+    ("@hourly", "0 * * * *"),
+    ("@daily", "0 0 * * *"),
+    ("@midnight", "0 0 * * *"),
+    ("@weekly", "0 0 * * 0"),
+    ("@monthly", "0 0 1 * *"),
+    ("@yearly", "0 0 1 1 *"),
+    ("@annually", "0 0 1 1 *"),
 ];
 
 /// A recurring time.
@@ -61,6 +71,9 @@ impl FromStr for Cron {
     type Err = BadCron;
 
     fn from_str(text: &str) -> Result<Self, BadCron> {
+        let shortcut =
+            SHORTCUTS.into_iter().find(|(name, _)| text.trim().eq_ignore_ascii_case(name));
+        let text = shortcut.map_or(text, |(_, fields)| fields);
         let fields: Vec<&str> = text.split_ascii_whitespace().collect();
         let [_, _, days, _, weekdays] = fields[..] else {
             return Err(BadCron::Fields(fields.len()));
@@ -80,6 +93,7 @@ impl FromStr for Cron {
         }
         let text = fields.join(" ");
         let pattern = parser.parse(&text).map_err(|_| BadCron::Fields(fields.len()))?;
+        let text = shortcut.map_or(text, |(name, _)| name.to_owned());
         Ok(Self { text, pattern: Box::new(pattern) })
     }
 }
@@ -153,6 +167,11 @@ mod tests {
             ("0 0 29 feb *", shanghai, "2096-03-01T00:00:00+08:00", "2104-02-29T00:00:00+08:00"),
             ("0 12 * * SUN", shanghai, "2026-11-24T00:00:00+08:00", "2026-11-29T12:00:00+08:00"),
             ("0 12 * * 7", shanghai, "2026-11-24T00:00:00+08:00", "2026-11-29T12:00:00+08:00"),
+            ("0 9 * * sat-sun", shanghai, "2026-11-24T00:00:00+08:00", "2026-11-28T09:00:00+08:00"),
+            ("0 9 * * sat-sun", shanghai, "2026-11-28T09:00:00+08:00", "2026-11-29T09:00:00+08:00"),
+            ("0 9 * * mon-sun", shanghai, "2026-11-28T09:00:00+08:00", "2026-11-29T09:00:00+08:00"),
+            ("@daily", shanghai, "2026-11-24T10:00:00+08:00", "2026-11-25T00:00:00+08:00"),
+            ("@Weekly", shanghai, "2026-11-24T10:00:00+08:00", "2026-11-29T00:00:00+08:00"),
             // Skipped on 2026-03-29, and shown twice on 2026-10-25.
             ("30 2 * * *", Tz::Europe__Berlin, "2026-03-28T12:00:00Z", "2026-03-29T01:00:00Z"),
             ("30 2 * * *", Tz::Europe__Berlin, "2026-10-25T00:30:00Z", "2026-10-26T01:30:00Z"),
@@ -181,7 +200,7 @@ mod tests {
             ("a * * * *", "not of the form"),
             ("-1 * * * *", "not of the form"),
             ("1,,2 * * * *", "not of the form"),
-            ("@daily", "five fields"),
+            ("@reboot", "five fields"),
         ];
         for (text, said) in cases {
             let problem = text.parse::<Cron>().unwrap_err().to_string();
