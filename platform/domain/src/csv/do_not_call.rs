@@ -2,7 +2,7 @@
 //! looks like one is either returned or reported.
 
 use super::{Records, number_column, unmarked};
-use crate::numbers::{NumberError, fold, is_invisible};
+use crate::numbers::{NumberError, fold, is_invisible, is_scientific};
 use crate::{Number, NumberClass};
 
 /// A header that contains one of these is that of a number column.
@@ -100,10 +100,7 @@ fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
                 label = label.or(Some(scan.text));
             }
             Err(error) if is_numbers || scan.is_damaged => {
-                let cause = match is_scientific(cell) {
-                    true => about("scientific notation has lost digits: format the column as text"),
-                    false => about(&error.to_string()),
-                };
+                let cause = about(&error.to_string());
                 // A placeholder such as 无 in a second number column is no problem.
                 let slot =
                     if cell.contains(char::is_numeric) { &mut row.problem } else { &mut invalid };
@@ -131,10 +128,6 @@ fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
     row
 }
 
-fn is_scientific(cell: &str) -> bool {
-    cell.contains(['E', 'e']) && cell.contains('.') && cell.parse::<f64>().is_ok()
-}
-
 /// The phone numbers in a cell's text.
 #[derive(Default)]
 struct Scan {
@@ -157,7 +150,7 @@ impl Scan {
             let (mut rest, mut unread) = (&groups[..], String::new());
             while let Some(group) = rest.first() {
                 let mut lengths = (1..=rest.len().min(MAX_GROUPS)).rev();
-                match lengths.find_map(|length| Some((length, phone(&rest[..length].concat())?))) {
+                match lengths.find_map(|length| Some((length, phone(&rest[..length].join(" "))?))) {
                     Some((length, number)) => {
                         scan.numbers.push(number);
                         rest = &rest[length..];
@@ -220,6 +213,8 @@ mod tests {
             ("13800100001,家人13800100002", "13800100001", "家人13800100002", Some("13800100002")),
             ("经办人,手机号\n13800100002,13800100001", "13800100001", "", Some("13800100002")),
             ("13800100001,1380010000", "13800100001", "", Some("1380010000")),
+            ("138-0100-0021", "13801000021", "", None),
+            ("03156223600-8", "", "", Some("extensions")),
             ("10001,1.38E+10", "", "", Some("scientific notation")),
             ("010-80001001转12", "", "", Some("extensions")),
         ];

@@ -10,9 +10,9 @@ pub enum NumberError {
         /// Characters.
         limit: usize,
     },
-    /// An extension: it would have to be dialled after the answer, which is not offered.
+    /// An extension, which cannot be dialled as part of the number.
     #[error(
-        "extensions (转, ext, a third hyphen group) are not taken: expected a number that can be dialled directly"
+        "extensions (转, ext, an extra group of digits) are not accepted: expected a number that can be dialled directly"
     )]
     Extension,
     /// Something that is no part of a number.
@@ -26,6 +26,14 @@ pub enum NumberError {
     /// Parentheses elsewhere than round a prefix or area code.
     #[error("unexpected parentheses: expected them round the area code only, as in (010)80001001")]
     Parentheses,
+    /// `1.38E+10`, as a spreadsheet shows a long number.
+    #[error(
+        "scientific notation has lost digits: expected the full number; format the column as text"
+    )]
+    Scientific,
+    /// A landline whose 0 a spreadsheet may have removed.
+    #[error("the leading zero is missing: expected a landline's area code to begin with 0")]
+    MissingZero,
     /// Digits that fit no rule.
     #[error(
         "not a telephone number: expected a mobile (1[3-9] and 9 digits) or a landline with its area code"

@@ -25,7 +25,10 @@ pub(super) fn parse(number: &Digits) -> Result<Number, NumberError> {
         .filter(|found| {
             found.class() != NumberClass::Short && found.class() != NumberClass::Emergency
         })
-        .ok_or(NumberError::Unknown)
+        .ok_or_else(|| match landline(&format!("0{digits}")) {
+            Some(_) => NumberError::MissingZero,
+            None => NumberError::Unknown,
+        })
 }
 
 /// Behind a + or 00.
@@ -40,13 +43,30 @@ fn international(digits: &str) -> Result<Number, NumberError> {
     Ok(Number { national: format!("00{digits}"), class: NumberClass::Foreign })
 }
 
-/// Behind 86: the national form, or a landline without its 0.
+/// Behind 86: the national form, or an area code without its 0.
 fn behind_country_code(digits: &str) -> Option<Number> {
-    domestic(digits).or_else(|| landline(&format!("0{digits}")))
+    domestic(digits).or_else(|| in_area(&format!("0{digits}")))
 }
 
 fn domestic(digits: &str) -> Option<Number> {
-    mobile(digits).or_else(|| landline(digits)).or_else(|| service(digits))
+    mobile(digits).or_else(|| in_area(digits)).or_else(|| service(digits))
+}
+
+/// A landline, or a service number with an area code such as `01095588`.
+fn in_area(digits: &str) -> Option<Number> {
+    landline(digits).or_else(|| {
+        let class = service(after_area(digits)?)?.class;
+        (class == NumberClass::Short).then(|| Number { national: digits.to_owned(), class })
+    })
+}
+
+/// What follows the area code, if the digits begin with one.
+pub(super) fn after_area(digits: &str) -> Option<&str> {
+    match digits.as_bytes() {
+        [b'0', b'1', b'0', ..] | [b'0', b'2', _, ..] => digits.get(3..),
+        [b'0', b'3'..=b'9', _, _, ..] => digits.get(4..),
+        _ => None,
+    }
 }
 
 fn mobile(digits: &str) -> Option<Number> {

@@ -12,7 +12,7 @@ mod trunk_form;
 
 pub use error::NumberError;
 pub use masked::masked;
-pub(crate) use normal::{fold, is_invisible};
+pub(crate) use normal::{fold, is_invisible, is_scientific};
 pub use prefix::{BadPrefix, Prefix};
 pub use trunk_form::{BadNumberFormat, NumberFormat, for_trunk, for_trunk_with_area, from_trunk};
 
@@ -32,7 +32,7 @@ pub enum NumberClass {
     TollFree400,
     /// `800` and 7 digits: the called party pays.
     TollFree800,
-    /// A service number: 95xxx(xxx), 96xxx, 1010xxxx, 10xxx, 12xxx.
+    /// A service number: 95xxx(xxx), 96xxx, 1010xxxx, 10xxx, 12xxx, with or without an area code.
     Short,
     /// 110, 119, 120, 122: never called by a machine.
     Emergency,

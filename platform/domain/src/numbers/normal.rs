@@ -1,13 +1,11 @@
 //! From the spellings that people use to bare digits.
 
-use super::NumberError;
+use super::{NumberClass, NumberError, grammar};
 
 /// Longer than any number with its country code and punctuation.
 const MAX_CHARS: usize = 40;
 /// A closing parenthesis must leave this many digits behind it: less would be an extension.
 const MIN_DIGITS_AFTER_PARENTHESES: usize = 7;
-/// Area and subscriber: a hyphen group more would be an extension.
-const MAX_HYPHEN_GROUPS: usize = 2;
 
 /// A number without punctuation.
 #[derive(Debug, PartialEq, Eq)]
@@ -32,6 +30,10 @@ pub(super) fn normalise(text: &str) -> Result<Digits, NumberError> {
     {
         return Err(NumberError::Extension);
     }
+    if is_scientific(&folded) {
+        return Err(NumberError::Scientific);
+    }
+    let folded = folded.strip_prefix("(+").map(|rest| format!("+({rest}")).unwrap_or(folded);
     let (plus, body) = match folded.strip_prefix('+') {
         Some(body) => (true, body),
         None => (false, folded.as_str()),
@@ -44,14 +46,22 @@ pub(super) fn normalise(text: &str) -> Result<Digits, NumberError> {
     if digits.is_empty() {
         return Err(NumberError::Empty);
     }
-    check_hyphens(body, plus)?;
-    Ok(Digits { plus, digits })
+    let number = Digits { plus, digits };
+    if has_extension(body, &number) {
+        return Err(NumberError::Extension);
+    }
+    Ok(number)
+}
+
+/// Whether the text is a number such as `1.38E+10`.
+pub(crate) fn is_scientific(text: &str) -> bool {
+    text.contains(['E', 'e']) && text.contains(['.', '+']) && text.parse::<f64>().is_ok()
 }
 
 /// Direction marks, zero-width characters and the like, which come with numbers copied from a phone.
 /// U+202E is excluded: it displays the digits in reverse order.
 pub(crate) fn is_invisible(c: char) -> bool {
-    matches!(c, '\u{AD}' | '\u{200B}'..='\u{200F}' | '\u{202A}'..='\u{202D}' | '\u{2060}'..='\u{2069}' | '\u{FEFF}')
+    matches!(c, '\u{AD}' | '\u{61C}' | '\u{180E}' | '\u{200B}'..='\u{200F}' | '\u{202A}'..='\u{202D}' | '\u{2060}'..='\u{206F}' | '\u{FEFF}')
 }
 
 /// Full-width and typographic forms to ASCII.
@@ -82,22 +92,41 @@ fn check_parentheses(body: &str) -> Result<(), NumberError> {
     Ok(())
 }
 
-/// Counts the groups between hyphens behind a country code that stands in a group of its own.
-fn check_hyphens(body: &str, plus: bool) -> Result<(), NumberError> {
-    let group_digits =
-        |group: &str| -> String { group.chars().filter(char::is_ascii_digit).collect() };
-    let groups: Vec<String> = body.split('-').map(group_digits).collect();
-    let country_code = match groups.first().map(String::as_str) {
-        Some("86") | Some("0086") => 1,
-        // a foreign country code; how many groups follow is that country's custom
-        Some(first) if plus || first.starts_with("00") => {
-            let mainland = first.starts_with("86") || first.starts_with("0086");
-            if mainland { 0 } else { groups.len() }
-        }
+/// Whether the groups of a mainland number may hide an extension. Other countries group as they like.
+fn has_extension(body: &str, number: &Digits) -> bool {
+    let Digits { plus, digits } = number;
+    let country_code = match digits.as_bytes() {
+        [b'8', b'6', ..] => 2,
+        [b'0', b'0', b'8', b'6', ..] if !plus => 4,
+        [b'0', b'0', ..] => return false,
+        _ if *plus => return false,
         _ => 0,
     };
-    if groups.len() > country_code + MAX_HYPHEN_GROUPS {
-        return Err(NumberError::Extension);
+    let count = |group: &str| group.bytes().filter(u8::is_ascii_digit).count();
+    let mut lengths: Vec<usize> = body.split('-').map(count).collect();
+    lengths[0] = lengths[0].saturating_sub(country_code);
+    lengths.retain(|length| *length > 0);
+    let is_standard = match lengths[..] {
+        [] | [_] | [_, _] | [2..=4, 3 | 4, 4] => true,
+        [3, 4, 3] => ["400", "800"].iter().any(|head| digits[country_code..].starts_with(head)),
+        _ => false,
+    };
+    let last = body.rsplit([' ', '-']).map(count).find(|length| *length > 0).unwrap_or(0);
+    !is_standard || is_complete_before(number, digits.len() - last)
+}
+
+/// Whether the digits before `end` are a number of their own.
+fn is_complete_before(number: &Digits, end: usize) -> bool {
+    let class = |number: &Digits| grammar::parse(number).map(|found| found.class());
+    match class(&Digits { plus: number.plus, digits: number.digits[..end].to_owned() }) {
+        Err(_) | Ok(NumberClass::Emergency | NumberClass::Foreign) => false,
+        // `+86 951 123 4567` is a landline, although `+86 951 123` is a service number.
+        Ok(NumberClass::Short) => class(number) != Ok(NumberClass::Landline),
+        Ok(
+            NumberClass::Mobile
+            | NumberClass::Landline
+            | NumberClass::TollFree400
+            | NumberClass::TollFree800,
+        ) => true,
     }
-    Ok(())
 }

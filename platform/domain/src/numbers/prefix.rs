@@ -5,6 +5,7 @@ use std::fmt;
 use std::str::FromStr;
 
 use super::Number;
+use super::grammar::after_area;
 
 /// E.164 §6.2.1.
 const MAX_DIGITS: usize = 15;
@@ -43,7 +44,11 @@ impl Prefix {
     pub(crate) fn all_of(number: &Number) -> impl Iterator<Item = Self> {
         let (kind, digits) = match number.e164() {
             Some(e164) => (Kind::E164, e164.trim_start_matches('+').to_owned()),
-            None => (Kind::Service, number.national().to_owned()),
+            // `01095588` takes the route of `95588`.
+            None => {
+                let national = number.national();
+                (Kind::Service, after_area(national).unwrap_or(national).to_owned())
+            }
         };
         (1..=digits.len()).rev().map(move |len| Self { kind, digits: digits[..len].to_owned() })
     }

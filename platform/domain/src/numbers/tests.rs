@@ -43,6 +43,17 @@ fn spellings_of_mainland_numbers() {
         ("0086-138-00100001", "13800100001"),
         ("86-010-80001001", "01080001001"),
         ("010\u{2013}80001001", "01080001001"),
+        // standard groupings
+        ("137-0013-8000", "13700138000"),
+        ("+86-137-0013-8000", "13700138000"),
+        ("+86 137-0013-8000", "13700138000"),
+        ("(+86)13700138000", "13700138000"),
+        ("\u{202d}137-0013-8000\u{202c}", "13700138000"),
+        ("010-6223-6000", "01062236000"),
+        ("+86-10-6223-6000", "01062236000"),
+        ("0315-622-3600", "03156223600"),
+        ("0755-8000-1022", "075580001022"),
+        ("+86 951 123 4567", "09511234567"),
         // full-width digits and punctuation
         ("１３８００１００００１", "13800100001"),
         ("（０１０）８０００－１００１", "01080001001"),
@@ -66,7 +77,17 @@ fn refused_and_never_swallowed() {
     let unknown = NumberError::Unknown;
     let parentheses = NumberError::Parentheses;
     let cases = [
-        // 转, ext and a third hyphen group
+        // a group after a complete number
+        ("03156223600-8", extension),
+        ("0315-6223600 8", extension),
+        ("+86 315 6223600 8", extension),
+        ("13700138000-1234", extension),
+        ("95588-1", extension),
+        // damaged by a spreadsheet
+        ("1.38E+10", NumberError::Scientific),
+        ("1080001021", NumberError::MissingZero),
+        ("75580001022", NumberError::MissingZero),
+        // 转, ext and groupings that are not standard
         ("010-80001001转123", extension),
         ("01080001001轉123", extension),
         ("010-80001001 ext 12", extension),
@@ -100,7 +121,7 @@ fn refused_and_never_swallowed() {
         ("0138001000", unknown),
         ("0371123456", unknown),
         ("0371123456789", unknown),
-        ("02012345", unknown),
+        ("02023456", unknown),
         ("01180001001", unknown),
         ("+8634567", unknown),
         ("+86", unknown),
@@ -130,7 +151,12 @@ fn refused_and_never_swallowed() {
 fn service_numbers_are_dialable_but_no_destination_of_voice() {
     let cases = [
         ("4008001234", "4008001234", NumberClass::TollFree400),
-        ("400-800-1234", "", NumberClass::TollFree400), // a third hyphen group
+        ("400-800-1234", "4008001234", NumberClass::TollFree400),
+        ("400-8108-888", "4008108888", NumberClass::TollFree400),
+        ("01095588", "01095588", NumberClass::Short),
+        ("021-10086", "02110086", NumberClass::Short),
+        ("02012345", "02012345", NumberClass::Short),
+        ("+86 571 12345", "057112345", NumberClass::Short),
         ("400-8001234", "4008001234", NumberClass::TollFree400),
         ("+864008001234", "4008001234", NumberClass::TollFree400),
         ("864008001234", "4008001234", NumberClass::TollFree400),
@@ -163,6 +189,13 @@ fn service_numbers_are_dialable_but_no_destination_of_voice() {
             Err(_) => assert_eq!(national, "", "{spelling}"),
         }
     }
+}
+
+#[test]
+fn a_service_number_has_the_same_routes_in_every_area() {
+    let prefixes =
+        |text: &str| Prefix::all_of(&Number::parse_dialable(text).unwrap()).collect::<Vec<_>>();
+    assert_eq!(prefixes("01095588"), prefixes("95588"));
 }
 
 #[test]
