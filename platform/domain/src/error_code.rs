@@ -380,8 +380,8 @@ error_codes! {
     12006 NO_VALID_NUMBER "no_valid_number" -4 400 Client
         "to 中没有一个有效号码"
         "None of the numbers in `to` is well-formed"
-        "检查号码及分隔符（英文逗号）"
-        "Check the numbers and the separator (an ASCII comma)";
+        "检查号码及分隔符（逗号、顿号、分号或换行）"
+        "Check the numbers and the separators (commas, semicolons or line ends)";
     12007 RANGE_NOT_SATISFIABLE "range_not_satisfiable" -4 416 Client
         "请求的字节范围超出文件长度"
         "The range of bytes that was asked for lies beyond the file's end"

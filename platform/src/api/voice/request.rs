@@ -111,7 +111,8 @@ pub(super) struct NoticeRequest {
 pub(super) struct BatchNoticeRequest {
     /// The application's number.
     appid: Text,
-    /// The numbers to call, between ASCII commas, at most 100,000; each as `to` of a voice notice.
+    /// The numbers to call, at most 100,000, separated by commas (ASCII or full-width), `、`, semicolons
+    /// or line ends; each as `to` of a voice notice.
     /// Spaces around them are passed over, duplicates are dropped. An entry that is no number gets a
     /// result callback of its own.
     to: Text,

@@ -1,4 +1,4 @@
-//! A batch's `to`: numbers between ASCII commas, trimmed, each once.
+//! A batch's `to`: numbers between commas, semicolons or line ends, trimmed, each once.
 
 use crate::AppError;
 use crate::requests::fields::voice_number;
@@ -6,6 +6,8 @@ use std::collections::HashSet;
 use yunling_domain::Number;
 use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
 use yunling_store::batches::BatchNumber;
+
+const SEPARATORS: [char; 7] = [',', '，', '、', ';', '；', '\r', '\n'];
 
 /// The entries of a batch.
 #[derive(Debug, Default)]
@@ -22,7 +24,7 @@ impl Numbers {
     }
 }
 
-/// Reads them; tells each number, once, to `found`. Nothing between two commas is no entry. Two ways
+/// Reads them; tells each number, once, to `found`. Nothing between two separators is no entry. Two ways
 /// to write a number are one.
 ///
 /// # Errors
@@ -36,7 +38,9 @@ pub(super) fn read(
     let mut seen = HashSet::new();
     let mut any_number = false;
     let mut first_problem = None;
-    for entry in to.split(',').map(str::trim).filter(|entry| !entry.is_empty()) {
+    // Text read from a file may begin with a byte order mark.
+    let entries = to.trim_start_matches('\u{feff}').split(SEPARATORS);
+    for entry in entries.map(str::trim).filter(|entry| !entry.is_empty()) {
         let (to_number, to_shown) = match voice_number("to", entry) {
             Ok(number) => {
                 any_number = true;
@@ -116,11 +120,10 @@ mod tests {
                 &[("", "abc"), ("+8613800100001", "13800100001"), ("", "95588")],
                 1,
             ),
-            // A full-width comma parts nothing.
             (
-                "13800100001，13800100002,13800100003",
-                &[("", "13800100001，13800100002"), ("+8613800100003", "13800100003")],
-                0,
+                "13800100001，13800100002、13800100001;13800100002；13800100001\r\n13800100002",
+                &[("+8613800100001", "13800100001"), ("+8613800100002", "13800100002")],
+                4,
             ),
             // The gate refuses it by name.
             ("110,13800100001", &[("110", "110"), ("+8613800100001", "13800100001")], 0),
