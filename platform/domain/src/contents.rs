@@ -3,6 +3,7 @@
 mod key_rule;
 mod notice_spec;
 mod spoken;
+mod tidy;
 
 pub use key_rule::{BadKeyRule, KeyRule};
 pub use notice_spec::{MAX_CONTENTS, NoticeSpec};

@@ -1,5 +1,6 @@
 use serde::{Deserialize, Serialize};
 
+use super::tidy::tidy;
 use crate::Lang;
 use crate::speech::{self, Kind, SpeechError};
 
@@ -82,8 +83,9 @@ fn voice_name(content: &str) -> Result<String, ContentError> {
 }
 
 fn speakable(kind: Kind, content: &str, lang: Lang) -> Result<String, ContentError> {
-    speech::say(kind, content, lang, &speech::Settings::default())?;
-    Ok(content.trim().to_owned())
+    let content = tidy(kind, content);
+    speech::say(kind, &content, lang, &speech::Settings::default())?;
+    Ok(content)
 }
 
 /// Why an item of `contents` is not taken: fault of the client.

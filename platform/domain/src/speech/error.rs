@@ -5,7 +5,7 @@
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum SpeechError {
     /// Not a plain decimal number.
-    #[error("expected a decimal number such as 112, -5 or 0.50, without separators or exponent")]
+    #[error("expected a decimal number such as 112, -5 or 0.50, without an exponent")]
     NotANumber,
     /// Beyond ±10^16.
     #[error("expected a number between -10000000000000000 and 10000000000000000")]
