@@ -155,7 +155,14 @@ mod tests {
     }
 
     fn spec(contents: Vec<(Content, Lang)>, times: u8) -> NoticeSpec {
-        NoticeSpec { contents, times, finish_key: None, repeat_key: None, finish_voice: None }
+        NoticeSpec {
+            contents,
+            times,
+            finish_key: None,
+            repeat_key: None,
+            finish_voice: None,
+            extension: None,
+        }
     }
 
     fn told(pieces: &[Piece]) -> Vec<String> {

@@ -156,6 +156,7 @@ impl CampaignContents {
             finish_key: self.finish_key,
             repeat_key: self.repeat_key,
             finish_voice: self.finish_voice.clone(),
+            extension: None,
         })
     }
 

@@ -24,6 +24,9 @@ pub struct NoticeSpec {
     /// The voice file that is played after the confirming key.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finish_voice: Option<String>,
+    /// Sent as DTMF after the answer, before the contents.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub extension: Option<String>,
 }
 
 impl NoticeSpec {
@@ -36,6 +39,7 @@ impl NoticeSpec {
             finish_key: None,
             repeat_key: None,
             finish_voice: None,
+            extension: None,
         }
     }
 }
@@ -69,6 +73,7 @@ mod tests {
             finish_key: Some(KeyRule::One('1')),
             repeat_key: Some(KeyRule::Any),
             finish_voice: Some("prompt3.wav".into()),
+            extension: Some("1234#".into()),
         };
         let stored = serde_json::to_value(&spec).unwrap();
         insta::assert_snapshot!(stored["contents"], @r#"[{"content":"prompt1.wav","lang":"zh","type":"voice"},{"content":"2.14","lang":"en","type":"money"}]"#);

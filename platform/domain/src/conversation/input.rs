@@ -101,6 +101,8 @@ pub enum Timer {
     KeyWindow,
     /// A play was cut, and the end of its leg has not been reported.
     LegEnd,
+    /// The next step of dialling a notice's extension is due.
+    Extension,
     /// The next queue announcement is due.
     Announcement,
     /// The longest wait in a queue is over.

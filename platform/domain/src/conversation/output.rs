@@ -53,6 +53,13 @@ pub enum Output {
         /// Whether digits are expected.
         on: bool,
     },
+    /// Send DTMF digits to a party.
+    SendDtmf {
+        /// The party.
+        party: Party,
+        /// At most 32 of `0`-`9`, `*` and `#`.
+        digits: String,
+    },
     /// Start the conversation's recording. Comes once at most.
     StartRecording,
     /// End it; its file is complete then.

@@ -65,6 +65,8 @@ async fn every_wrong_field_is_named_with_its_code() {
         (json!({ "to": "4008001234" }), "-4", "invalid to", "12005"),
         (json!({ "to": "01080001001转1" }), "-4", "invalid to", "12005"),
         (json!({ "to": {} }), "-4", "invalid to", "12002"),
+        (json!({ "to": "13700138000-1234" }), "-4", "invalid to", "12005"),
+        (json!({ "extension": "12a" }), "-4", "invalid extension", "12002"),
         (json!({ "from": "nobody" }), "-4", "invalid from", "12005"),
         (json!({ "contents": null }), "-4", "missing contents", "12001"),
         (json!({ "contents": "" }), "-4", "missing contents", "12001"),

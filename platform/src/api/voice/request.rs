@@ -69,6 +69,10 @@ pub(super) struct NoticeRequest {
     /// The number to call: a mobile number, or a landline with its area code. Also taken: +86, 0086
     /// or 86 in front, spaces, hyphens, parentheses.
     to: Text,
+    /// Addition: an extension, sent as DTMF one second after the answer and before the contents. 1 to 32
+    /// of `0`-`9`, `*` and `#`; each comma adds a pause of one second.
+    #[oai(skip_serializing_if_is_none)]
+    extension: Option<Text>,
     /// The line number that the callee sees. Absent: the account's first one that the application
     /// may show.
     #[oai(skip_serializing_if_is_none)]

@@ -296,6 +296,10 @@ impl<'a> Task<'a> {
                     .direct(Command::AwaitKeys { leg: self.leg(party).id.clone(), on })
                     .await;
             }
+            Output::SendDtmf { party, digits } => {
+                let leg = self.leg(party).id.clone();
+                self.engine.direct(Command::SendDtmf { leg, digits }).await;
+            }
             Output::StartRecording => self.start_recording(),
             Output::StopRecording => self.stop_recording(at).await,
             Output::HangUp { party, why } => match self.lead_out_ms(party) {

@@ -62,6 +62,24 @@ async fn a_row_becomes_a_call_a_record_and_one_callback() {
 }
 
 #[tokio::test]
+async fn an_extension_is_sent_before_the_contents() {
+    let rig = Rig::start(Script::new(obliging)).await;
+    let body = serde_json::json!({
+        "appid": rig::APPLICATION, "to": "13700138000", "extension": 1234, "times": 1,
+        "contents": [{ "type": "digits", "content": "12" }],
+    });
+    let call = rig.submit_body(rig::ACCOUNT, &body).await;
+    assert_eq!(rig.record_of(&call).await.result, 0);
+    let commands = rig.script.commands.lock();
+    let sent = commands.iter().filter_map(|command| match command {
+        engine::Command::SendDtmf { digits, .. } => Some(digits.as_str()),
+        engine::Command::Play(_) => Some("play"),
+        _ => None,
+    });
+    assert_eq!(sent.take(2).collect::<Vec<_>>(), ["1234", "play"]);
+}
+
+#[tokio::test]
 async fn a_conversation_that_panics_is_ended_and_accounted_for() {
     // The task itself panics: the engine's answer to the play is one that cannot be.
     let rig = Rig::start(Script::new(|command| {

@@ -272,6 +272,10 @@ impl Rig {
             "contents": [{ "type": "digits", "content": "12" }],
             "times": 1,
         });
+        self.submit_body(account, &body).await
+    }
+
+    pub(super) async fn submit_body(&self, account: &str, body: &Value) -> CallId {
         let request = NoticeRequest::from_body(body.to_string().as_bytes()).expect("an object");
         let caller = Operator::proven("test").in_account(AccountId::new(account));
         notices::submit(&self.app, &caller, &request, Envelope::default())

@@ -67,7 +67,7 @@ pub async fn submit(
     request: &NoticeRequest,
     envelope: Envelope,
 ) -> Result<Accepted, AppError> {
-    let check = |application: &Application| validate::check(request, application, validate::callee);
+    let check = |application: &Application| validate::check_single(request, application);
     submit_single(app, Single::Notice, caller, &request.appid, check, envelope).await
 }
 

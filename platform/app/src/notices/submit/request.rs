@@ -11,6 +11,8 @@ pub struct NoticeRequest {
     pub appid: FieldText,
     /// `to`
     pub to: FieldText,
+    /// Additive `extension`, of a single notice only.
+    pub extension: FieldText,
     /// `from`
     pub from: FieldText,
     /// Additive `fromPool`: a caller-ID pool, instead of `from`.
@@ -51,6 +53,7 @@ impl NoticeRequest {
         Self {
             appid: field("appid"),
             to: field("to"),
+            extension: field("extension"),
             from: field("from"),
             from_pool: field("fromPool"),
             contents: fields

@@ -11,7 +11,9 @@ use crate::requests::fields::{
     voice_number,
 };
 use serde_json::Value;
-use yunling_domain::contents::{Content, ContentError, KeyRule, MAX_CONTENTS, NoticeSpec};
+use yunling_domain::contents::{
+    Content, ContentError, KeyRule, MAX_CONTENTS, NoticeSpec, extension,
+};
 use yunling_domain::error_code::UNSPEAKABLE;
 use yunling_domain::parameter::{times, userdata};
 use yunling_domain::{Lang, Number};
@@ -40,6 +42,18 @@ pub(crate) fn callee(text: &str) -> Result<Callee, AppError> {
     Ok(Callee { number: voice_number("to", text)?, raw: text.to_owned() })
 }
 
+/// A notice to one number, which may have an extension.
+pub(super) fn check_single(
+    request: &NoticeRequest,
+    application: &Application,
+) -> Result<Checked<Callee>, AppError> {
+    let mut checked = check(request, application, callee)?;
+    if let Some(text) = optional("extension", &request.extension)? {
+        checked.spec.extension = Some(extension(text).map_err(parameter)?.to_owned());
+    }
+    Ok(checked)
+}
+
 pub(crate) fn check<T>(
     request: &NoticeRequest,
     application: &Application,
@@ -62,6 +76,7 @@ pub(crate) fn check<T>(
         repeat_key: key("repeatkey", &request.repeatkey)?,
         finish_voice: optional("finishvoice", &request.finishvoice)?
             .map(|name| name.trim().to_owned()),
+        extension: None,
     };
     let checked = Checked {
         to,

@@ -128,7 +128,9 @@ impl Observer {
                 prop_assert!(leg.is_live && leg.listens_to != to);
                 leg.listens_to = to;
             }
-            Output::AwaitDtmf { .. } => prop_assert!(false, "keys pass from phone to phone"),
+            Output::AwaitDtmf { .. } | Output::SendDtmf { .. } => {
+                prop_assert!(false, "keys pass from phone to phone")
+            }
             Output::StartRecording => {
                 prop_assert_eq!(self.recording, None);
                 self.recording = Some(true);

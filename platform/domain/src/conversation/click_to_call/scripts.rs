@@ -380,6 +380,7 @@ pub(in crate::conversation) fn show_timer(timer: Timer) -> String {
         Timer::Ring(party) => format!("ring {party}"),
         Timer::EarlyAudio(party) => format!("early_audio {party}"),
         Timer::KeyWindow => "key_window".to_owned(),
+        Timer::Extension => "extension".to_owned(),
         Timer::LegEnd => "leg_end".to_owned(),
         Timer::LastMinute => "last_minute".to_owned(),
         Timer::MaxDuration => "max_duration".to_owned(),
@@ -422,6 +423,8 @@ fn show(output: &Output) -> Option<String> {
         }
         // The invariants check that listen sets agree with these events.
         Output::Listen { .. } | Output::Event(..) => return None,
-        Output::Finished(_) | Output::AwaitDtmf { .. } => panic!("unexpected {output:?}"),
+        Output::Finished(_) | Output::AwaitDtmf { .. } | Output::SendDtmf { .. } => {
+            panic!("unexpected {output:?}")
+        }
     })
 }

@@ -114,6 +114,7 @@ impl Observer {
                 self.check_media("StopPlay")?;
                 prop_assert_eq!(play, self.last_play);
             }
+            Output::SendDtmf { .. } => self.check_media("DTMF")?,
             Output::AwaitDtmf { on, .. } => {
                 self.check_media("AwaitKeys")?;
                 prop_assert!(self.plan.finish_key.is_some() || self.plan.repeat_key.is_some());
@@ -233,13 +234,15 @@ fn plans() -> impl Strategy<Value = Plan> {
         Just(KeyRule::Any),
         prop::sample::select(vec!['1', '2', '#']).prop_map(KeyRule::One),
     ]);
-    (0_usize..4, 1_u8..=3, key.clone(), key, any::<bool>(), 1_u8..=4).prop_map(
-        |(trunks, times, finish_key, repeat_key, has_finish_voice, max_plays)| Plan {
+    let extension = prop::option::weighted(0.2, Just("1,2".to_owned()));
+    (0_usize..4, 1_u8..=3, key.clone(), key, any::<bool>(), 1_u8..=4, extension).prop_map(
+        |(trunks, times, finish_key, repeat_key, has_finish_voice, max_plays, extension)| Plan {
             trunks,
             times,
             finish_key,
             repeat_key,
             has_finish_voice,
+            extension,
             ring_ms: 30_000,
             no_reply_ms: 4_000,
             max_duration_ms: 40_000,

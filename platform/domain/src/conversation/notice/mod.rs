@@ -9,6 +9,7 @@ pub use plan::Plan;
 use super::core::{Core, Event};
 use super::leg::LegEvent;
 use super::{AddRefusal, DialOptions, HangUpWhy, Output, Party, PlayEnd, Segment, Summary, Timer};
+use crate::contents::{DialStep, dial_step};
 use crate::event::{EventBody, KeyIgnored, KeyMeaning};
 
 /// The mark before the last content. Keys are accepted from there on.
@@ -24,13 +25,22 @@ pub(super) struct Notice {
     plays: u32,
     /// Those that the callee asked for. They do not count towards `times`.
     replays: u32,
+    /// Steps of dialling the extension that were taken.
+    extension_steps: usize,
     accepts_keys: bool,
     input_key: Option<char>,
 }
 
 impl Notice {
     pub(super) fn new(plan: Plan) -> Self {
-        Self { plan, plays: 0, replays: 0, accepts_keys: false, input_key: None }
+        Self {
+            plan,
+            plays: 0,
+            replays: 0,
+            extension_steps: 0,
+            accepts_keys: false,
+            input_key: None,
+        }
     }
 
     pub(super) fn summary(&self) -> Summary {
@@ -47,6 +57,7 @@ impl Notice {
                 self.accept_keys(false, core);
                 self.play_or_end(core);
             }
+            Event::Timer(Timer::Extension) => self.dial_extension_or_play(core),
             Event::Timer(Timer::MaxDuration) => core.end(HangUpWhy::MaxDuration),
             Event::Timer(_) => {}
             Event::Add(_) => core.effects.put(Output::NotAdded(AddRefusal::NotBridged)),
@@ -58,7 +69,7 @@ impl Notice {
         match event {
             LegEvent::Answered => {
                 core.effects.arm(Timer::MaxDuration, self.plan.max_duration_ms);
-                self.play_or_end(core);
+                self.dial_extension_or_play(core);
             }
             LegEvent::Mark(LAST_CONTENT_MARK) if self.input_key.is_none() => {
                 self.accept_keys(self.plan.listens(), core);
@@ -73,6 +84,17 @@ impl Notice {
             | LegEvent::EarlyAudio
             | LegEvent::EarlyAudioStopped => {}
         }
+    }
+
+    fn dial_extension_or_play(&mut self, core: &mut Core) {
+        let extension = self.plan.extension.as_deref();
+        let step = extension.and_then(|extension| dial_step(extension, self.extension_steps));
+        let Some(DialStep { digits, wait_ms }) = step else { return self.play_or_end(core) };
+        self.extension_steps += 1;
+        if !digits.is_empty() {
+            core.effects.put(Output::SendDtmf { party: CALLEE, digits });
+        }
+        core.effects.arm(Timer::Extension, wait_ms);
     }
 
     fn on_played(&mut self, what: Segment, completed: bool, core: &mut Core) {

@@ -13,6 +13,8 @@ pub struct Plan {
     pub repeat_key: Option<KeyRule>,
     /// Something is played after the confirming key.
     pub has_finish_voice: bool,
+    /// Sent as DTMF after the answer, before the first play.
+    pub extension: Option<String>,
     /// How long a dialled phone may ring, from the dial on.
     pub ring_ms: u32,
     /// How long a trunk may keep silent before the next one is tried.
@@ -45,6 +47,7 @@ impl Plan {
             finish_key: spec.finish_key,
             repeat_key: spec.repeat_key,
             has_finish_voice: spec.finish_voice.is_some(),
+            extension: spec.extension.clone(),
             ring_ms: Self::RING_MS,
             no_reply_ms: Self::NO_REPLY_MS,
             max_duration_ms: Self::MAX_DURATION_MS,

@@ -19,6 +19,7 @@ fn plain() -> Plan {
         finish_key: None,
         repeat_key: None,
         has_finish_voice: false,
+        extension: None,
         ring_ms: 60_000,
         no_reply_ms: 4_000,
         max_duration_ms: 600_000,
@@ -135,6 +136,7 @@ fn show(output: &Output, plays: usize) -> Option<String> {
         Output::Play { play, what, .. } => format!("play {play} {}", name_of(what)),
         Output::StopPlay { play, .. } => format!("stop {play}"),
         Output::AwaitDtmf { on, .. } => format!("await {}", if *on { "on" } else { "off" }),
+        Output::SendDtmf { digits, .. } => format!("dtmf {digits}"),
         Output::HangUp { why, .. } => format!("hang_up {}", why.name()),
         Output::Arm { timer, after_ms } => format!("arm {} {after_ms}", timer_name(timer)),
         Output::Disarm(timer) => format!("disarm {}", timer_name(timer)),
@@ -143,12 +145,13 @@ fn show(output: &Output, plays: usize) -> Option<String> {
     })
 }
 
-pub(super) const TIMERS: [Timer; 5] = [
+pub(super) const TIMERS: [Timer; 6] = [
     Timer::NoReply(CALLEE),
     Timer::Ring(CALLEE),
     Timer::MaxDuration,
     Timer::KeyWindow,
     Timer::LegEnd,
+    Timer::Extension,
 ];
 
 fn timer_name(timer: &Timer) -> String {

@@ -34,6 +34,19 @@ pub(super) fn scripts() -> Vec<Script> {
             ",
         },
         Script {
+            name: "an extension is dialled before the first play",
+            plan: Plan { extension: Some("12,#,".to_owned()), ..plain() },
+            lines: "
+                0 start -> dial 0, arm no_reply 4000, arm ring 60000
+                0 answered -> disarm no_reply, disarm ring, arm max_duration 600000, arm extension 1000
+                1000 timer extension -> dtmf 12, arm extension 1840
+                2840 timer extension -> dtmf #, arm extension 1420
+                4260 timer extension -> arm extension 1000
+                5260 timer extension -> play 1 contents
+                9000 played 1 -> play 2 contents
+            ",
+        },
+        Script {
             name: "three times",
             plan: Plan { times: 3, ..plain() },
             lines: "
