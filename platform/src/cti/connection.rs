@@ -12,6 +12,7 @@ use yunling_app::accounts::sign_in::Client;
 use yunling_app::agents::session;
 use yunling_app::agents::session::Session;
 use yunling_app::ports::AgentRef;
+use yunling_app::requests::json_body;
 use yunling_app::{AppError, agents};
 use yunling_domain::centre::acd::{Activity, AgentView};
 use yunling_domain::centre::operation::{Operation, Params};
@@ -67,11 +68,15 @@ fn parse(bytes: &[u8]) -> Received {
                 .with_detail(format!("expected at most {MAX_REQUEST_BYTES} bytes"))),
         );
     }
-    let Ok(mut fields) = serde_json::from_slice::<Map<String, Value>>(bytes) else {
-        return (
-            Value::Null,
-            Err(AppError::new(error_code::MALFORMED_JSON).with_detail("expected a JSON object")),
-        );
+    let mut fields: Map<String, Value> = match json_body::parse(bytes) {
+        Ok(fields) => fields,
+        Err(refusal) => {
+            let detail = format!("expected a JSON object: {:.200}", refusal.detail);
+            return (
+                Value::Null,
+                Err(AppError::new(error_code::MALFORMED_JSON).with_detail(detail)),
+            );
+        }
     };
     let bad = |field, problem| Err(AppError::field(error_code::BAD_PARAMETER, field, problem));
     let Some(id) = fields.remove("id").filter(Value::is_number) else {

@@ -2,6 +2,7 @@
 //! `null` as absent (RESOLUTIONS.md, "Everywhere"). What is neither is kept as such, so that it is
 //! refused for its field and not for the whole.
 
+use super::json_body;
 use crate::AppError;
 use crate::config::documents::CallbackUrl;
 use serde_json::{Map, Value};
@@ -53,11 +54,13 @@ impl FieldText {
 /// # Errors
 /// `MALFORMED_JSON`: it is not a JSON object in UTF-8; the detail says where.
 pub(crate) fn json_fields(body: &[u8]) -> Result<Map<String, Value>, AppError> {
-    let body = body.strip_prefix(b"\xEF\xBB\xBF").unwrap_or(body);
-    match serde_json::from_slice(body) {
-        Ok(Value::Object(fields)) => Ok(fields),
-        Ok(_) => Err(AppError::new(MALFORMED_JSON).with_detail("expected a JSON object")),
-        Err(error) => Err(AppError::new(MALFORMED_JSON).with_detail(error.to_string())),
+    let mut value: Value = json_body::parse(body)?;
+    if let Some(quoted) = json_body::quote_long_integers(body) {
+        value = json_body::parse(&quoted)?;
+    }
+    match value {
+        Value::Object(fields) => Ok(fields),
+        _ => Err(AppError::new(MALFORMED_JSON).with_detail("expected a JSON object")),
     }
 }
 

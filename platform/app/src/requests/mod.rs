@@ -6,7 +6,9 @@ pub mod condition;
 pub(crate) mod control;
 pub mod fields;
 pub mod idempotency;
+pub mod json_body;
 pub(crate) mod list_text;
+pub mod multipart;
 pub(crate) mod store_call;
 
 pub(crate) use store_call::store_call;

@@ -48,7 +48,7 @@ fn time(text: &str) -> Option<String> {
         return (clock.len() == 5 || clock.ends_with(":00")).then(|| clock[..5].to_owned());
     }
     let text = text.replace(['年', '月'], "-").replace(['日', '号'], " ");
-    let (day, rest) = text.split_once([' ', 'T']).unwrap_or((&text, ""));
+    let (day, rest) = text.split_once([' ', 'T']).unwrap_or((text.as_str(), ""));
     let parts: Vec<&str> = day.split(['-', '/', '.']).collect();
     let [year, month, day] = parts[..] else { return None };
     let (year, month, day) = (field(year, 4..=4)?, field(month, 1..=2)?, field(day, 1..=2)?);

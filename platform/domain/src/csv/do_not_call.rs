@@ -142,7 +142,7 @@ impl Scan {
     fn of(cell: &str) -> Self {
         let mut scan = Self { is_damaged: is_scientific(cell), ..Self::default() };
         let cell: String = cell.chars().filter(|c| !is_invisible(*c)).map(fold).collect();
-        let cell = cell.replace('+', " +");
+        let cell = cell.replace('+', " +").replace("( +", " (+");
         // 转 stays with its number: listing a switchboard for one extension would be a guess.
         let is_part = |c: char| c.is_ascii_digit() || " +-()转".contains(c);
         for run in cell.split(|c| !is_part(c)) {
@@ -213,6 +213,7 @@ mod tests {
             ("13800100001,家人13800100002", "13800100001", "家人13800100002", Some("13800100002")),
             ("经办人,手机号\n13800100002,13800100001", "13800100001", "", Some("13800100002")),
             ("13800100001,1380010000", "13800100001", "", Some("1380010000")),
+            ("(+86)13800100001", "13800100001", "", None),
             ("138-0100-0021", "13801000021", "", None),
             ("03156223600-8", "", "", Some("extensions")),
             ("10001,1.38E+10", "", "", Some("scientific notation")),

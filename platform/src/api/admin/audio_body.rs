@@ -8,6 +8,7 @@ use poem_openapi::payload::{Binary, Payload as _};
 use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use yunling_app::media::import::Place;
+use yunling_app::requests::multipart;
 use yunling_app::{App, AppError};
 use yunling_domain::error_code::{BODY_TOO_LARGE, INTERNAL};
 
@@ -54,6 +55,7 @@ impl<'a> ApiExtractor<'a> for AudioBody {
                 _ => refusal,
             })
         })?;
-        Ok(Self { bytes: bytes.into(), _place: place })
+        let file = multipart::file(&bytes).map_err(Problem)?;
+        Ok(Self { bytes: file.into(), _place: place })
     }
 }

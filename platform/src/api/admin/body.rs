@@ -6,7 +6,8 @@ use poem_openapi::types::ParseFromJSON;
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use serde_json::Value;
 use yunling_app::AppError;
-use yunling_domain::error_code::{BAD_PARAMETER, MALFORMED_JSON};
+use yunling_app::requests::json_body;
+use yunling_domain::error_code::BAD_PARAMETER;
 
 use super::{Problem, misfit};
 use crate::api::body;
@@ -41,10 +42,7 @@ impl<'a, T: ParseFromJSON, const LIMIT: usize> ApiExtractor<'a> for JsonBody<T, 
 /// An empty body means `{}`.
 pub(super) fn parse<T: ParseFromJSON>(bytes: &[u8]) -> Result<T, AppError> {
     let bytes = if bytes.is_empty() { b"{}" } else { bytes };
-    let read = || -> Result<Value, AppError> {
-        serde_json::from_slice(bytes)
-            .map_err(|error| AppError::new(MALFORMED_JSON).with_detail(error.to_string()))
-    };
+    let read = || json_body::parse::<Value>(bytes);
     let error = match T::parse_from_json(Some(read()?)) {
         Ok(body) => return Ok(body),
         Err(error) => error.into_message(),

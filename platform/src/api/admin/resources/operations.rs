@@ -12,8 +12,9 @@ use yunling_app::auth::{
 use yunling_app::provisioning::resources;
 use yunling_app::provisioning::resources::{Editor, Reader, Sent};
 use yunling_app::requests::condition::Condition;
+use yunling_app::requests::json_body;
 use yunling_app::{App, AppError};
-use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL, MALFORMED_JSON};
+use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
 
 use super::answer::{json_answer, planned, resource, written, yaml_answer};
 use super::collection::{Collection, ROUTE_KEY, Whose};
@@ -191,6 +192,5 @@ async fn sent(request: &Request, body: &mut RequestBody) -> Result<Sent> {
 }
 
 fn fields(bytes: &[u8]) -> Result<Map<String, Value>, Problem> {
-    serde_json::from_slice(bytes)
-        .map_err(|error| Problem(AppError::new(MALFORMED_JSON).with_detail(error.to_string())))
+    json_body::parse(bytes).map_err(Problem)
 }
