@@ -64,7 +64,7 @@ async fn read_within(
     }
 }
 
-fn too_large(limit_bytes: usize) -> AppError {
+pub(super) fn too_large(limit_bytes: usize) -> AppError {
     AppError::new(BODY_TOO_LARGE).with_detail(format!("expected at most {limit_bytes} bytes"))
 }
 

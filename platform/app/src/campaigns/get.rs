@@ -7,7 +7,7 @@ use crate::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_domain::campaign::CampaignContents;
 use yunling_domain::error_code::INTERNAL;
-use yunling_store::campaigns::{self, Progress};
+use yunling_store::campaigns::{self, CampaignState, Progress};
 use yunling_store::deliveries::UrlSource;
 use yunling_store::requests;
 
@@ -16,6 +16,8 @@ use yunling_store::requests;
 pub struct CampaignView {
     /// The campaign and its counts.
     pub progress: Progress,
+    /// While a list is loading: how many of its numbers are stored.
+    pub stored_numbers: Option<u32>,
     /// What it says.
     pub contents: CampaignContents,
     /// What callbacks echo where a row has nothing of its own.
@@ -54,6 +56,11 @@ pub(super) async fn view<S: ScopeKind>(
         tracing::error!(%error, request = %id, "a stored campaign cannot be read");
         AppError::new(INTERNAL)
     })?;
+    let stored_numbers = if progress.campaign.state == CampaignState::Loading {
+        Some(campaigns::stored_after(reader, id, progress.campaign.total).await?)
+    } else {
+        None
+    };
     let urls = request.accepted.urls;
     let url = |name: &str| urls.get(name).and_then(|url| url.as_str()).map(str::to_owned);
     let directory = app.directory();
@@ -63,6 +70,7 @@ pub(super) async fn view<S: ScopeKind>(
     Ok(CampaignView {
         inherited_cdr_url: resolved.and_then(|(url, source)| source.map(|_| url)),
         progress,
+        stored_numbers,
         contents,
         userdata: request.accepted.userdata,
         cdr_url: callbacks::urls::explicit(&urls, UrlSource::Notice),

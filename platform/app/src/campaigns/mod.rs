@@ -13,6 +13,7 @@ pub mod get;
 pub mod list;
 mod pacing;
 pub mod plan;
+pub mod preview_list;
 #[cfg(test)]
 mod queue_tests;
 mod recur;

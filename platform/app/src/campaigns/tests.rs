@@ -253,6 +253,17 @@ async fn a_campaign_whose_node_died_with_its_list_takes_another_one() {
 }
 
 #[tokio::test]
+async fn a_list_that_loads_tells_how_many_numbers_are_stored() {
+    let world = World::open().await;
+    let id = made(&world, &definition(), &list_of(5)).await;
+    assert_eq!(read(&world, &id).await.stored_numbers, None);
+    world.execute("UPDATE campaign SET state = 'loading', total = 2").await;
+    assert_eq!(read(&world, &id).await.stored_numbers, Some(3));
+    world.execute("DELETE FROM campaign_number WHERE n = 2").await;
+    assert_eq!(read(&world, &id).await.stored_numbers, Some(0), "the old list is being dropped");
+}
+
+#[tokio::test]
 async fn the_list_that_is_replaced_takes_no_room_of_the_new_one() {
     let world = World::open().await;
     let id = made(&world, &definition(), &list_of(3)).await;

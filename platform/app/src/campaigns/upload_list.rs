@@ -3,10 +3,9 @@
 use super::not_found;
 use crate::auth::{Granted, SendNotices};
 use crate::batches::submit::BatchPlace;
-use crate::requests::list_text;
+use crate::requests::list_text::ListFile;
 use crate::{App, AppError, background};
-use std::sync::Arc;
-use yunling_domain::campaign::{Roster, read_roster};
+use yunling_domain::campaign::{CampaignContents, Roster, read_roster};
 use yunling_domain::error_code::{BAD_PARAMETER, CONFLICT, INTERNAL, QUEUE_FULL};
 use yunling_domain::{AccountId, RequestId};
 use yunling_store::campaigns::{
@@ -39,11 +38,11 @@ pub async fn run(
     caller: &Granted<SendNotices>,
     id: &RequestId,
     kind: ListKind,
-    file: Arc<[u8]>,
+    file: ListFile,
     place: BatchPlace,
 ) -> Result<Taken, AppError> {
     app.takes_requests()?;
-    let roster = read(app, caller, id, file).await?;
+    let (roster, _) = read(app, caller, id, file).await?;
     room_for(app, caller.account(), id, kind, narrow(roster.entries.len())).await?;
     // Half a list is nothing: it goes on to its end even if nobody waits for the answer any more.
     let (app, account, id) = (app.clone(), caller.account().clone(), id.clone());
@@ -62,12 +61,12 @@ fn narrow(count: usize) -> u32 {
 }
 
 /// Apart from the threads that serve calls: a hundred thousand rows take a while.
-async fn read(
+pub(super) async fn read(
     app: &App,
     caller: &Granted<SendNotices>,
     id: &RequestId,
-    file: Arc<[u8]>,
-) -> Result<Roster, AppError> {
+    file: ListFile,
+) -> Result<(Roster, CampaignContents), AppError> {
     let view = super::get::view(app, caller, id).await?;
     let directory = app.directory();
     let application = directory
@@ -76,10 +75,11 @@ async fn read(
         .ok_or_else(|| AppError::new(CONFLICT).with_detail("the campaign's application is gone"))?;
     let limit = usize::try_from(app.settings().calls.batch_max_numbers).unwrap_or(usize::MAX);
     let reading = background::run(move || {
-        let text = list_text::read(&file)?;
+        let text = file.text()?;
         let has_media = |name: &str| application.media.contains_key(name);
-        read_roster(&text, &view.contents, has_media, limit)
-            .map_err(|error| AppError::field(BAD_PARAMETER, "body", error.to_string()))
+        let roster = read_roster(&text, &view.contents, has_media, limit)
+            .map_err(|error| AppError::field(BAD_PARAMETER, "body", error.to_string()))?;
+        Ok((roster, view.contents))
     });
     reading.await.unwrap_or_else(|error| {
         tracing::error!(%error, "reading a campaign's list failed");

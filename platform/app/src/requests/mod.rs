@@ -7,7 +7,7 @@ pub(crate) mod control;
 pub mod fields;
 pub mod idempotency;
 pub mod json_body;
-pub(crate) mod list_text;
+pub mod list_text;
 pub mod multipart;
 pub(crate) mod store_call;
 

@@ -143,6 +143,12 @@ impl CampaignContents {
         Ok(all)
     }
 
+    /// The places that are spoken as an amount or a number.
+    pub(super) fn amount_places(&self) -> BTreeSet<&str> {
+        let amounts = self.contents.iter().filter(|item| matches!(&*item.kind, "money" | "number"));
+        amounts.filter_map(ContentTemplate::places).flatten().collect()
+    }
+
     /// What is said to one number.
     ///
     /// # Errors

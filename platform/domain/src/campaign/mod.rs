@@ -16,6 +16,7 @@ mod retry;
 mod roster;
 mod rules;
 mod schedule;
+mod split_amount;
 mod time_of_day;
 mod workdays;
 mod zones;

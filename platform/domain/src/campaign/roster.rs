@@ -5,9 +5,13 @@ use std::collections::{BTreeSet, HashSet};
 use std::iter::{once, repeat_n};
 
 use super::contents::{CampaignContents, Variables};
+use super::split_amount::SplitAmount;
 use crate::Number;
 use crate::contents::Content;
-use crate::csv::{CsvError, Record, Records, number_column, push_record, unmarked};
+use crate::csv::{
+    Column, ColumnRole, CsvError, Record, Records, is_number, number_column, phone_number,
+    push_record, unmarked,
+};
 use crate::parameter::{MAX_USERDATA_BYTES, userdata};
 
 /// How many rows above the header are skipped as titles.
@@ -50,6 +54,8 @@ pub struct RejectedRow {
 pub struct Roster {
     /// The names of the list's own columns, written as [`RejectedRow::row`] is.
     pub head: String,
+    /// The same columns, with what each is used for.
+    pub columns: Vec<Column>,
     /// In the order of the file, each number once.
     pub entries: Vec<Entry>,
     /// In the order of the file.
@@ -69,7 +75,7 @@ pub enum RosterError {
     Head(#[from] CsvError),
     /// No column is one of numbers.
     #[error(
-        "no column of numbers: expected one called number, phone, mobile, 号码, 电话 or 手机号"
+        "no column of numbers: expected one called number, phone, mobile, 号码, 电话 or 手机号, or a file with only one number on each line"
     )]
     NoNumbers,
     /// A column's name is there twice.
@@ -130,6 +136,46 @@ impl Columns {
         })
     }
 
+    /// Trailing empty fields are ignored.
+    fn fits(&self, fields: &[String]) -> bool {
+        fields.iter().skip(self.count).all(|field| field.trim().is_empty())
+    }
+
+    fn role(&self, column: usize) -> ColumnRole {
+        if column == self.number {
+            ColumnRole::Number
+        } else if self.places.iter().any(|(_, place)| *place == column) {
+            ColumnRole::Content
+        } else if self.userdata == Some(column) {
+            ColumnRole::Userdata
+        } else if self.area == Some(column) {
+            ColumnRole::Area
+        } else {
+            ColumnRole::Ignored
+        }
+    }
+
+    fn described(&self, head: &Record) -> Vec<Column> {
+        let described = |column: &usize| Column {
+            name: head.fields[*column].trim().to_owned(),
+            role: self.role(*column),
+        };
+        self.own.iter().map(described).collect()
+    }
+
+    fn split_amounts<'a>(
+        &self,
+        text: &'a str,
+        head: &'a Record,
+        contents: &CampaignContents,
+    ) -> Vec<SplitAmount<'a>> {
+        let amounts = contents.amount_places();
+        let used: Vec<usize> =
+            (0..self.count).filter(|column| self.role(*column) != ColumnRole::Ignored).collect();
+        let places = self.places.iter().filter(|(place, _)| amounts.contains(place.as_str()));
+        places.map(|(_, column)| SplitAmount::new(text, &head.fields, *column, &used)).collect()
+    }
+
     fn entry(
         &self,
         record: &Record,
@@ -137,14 +183,14 @@ impl Columns {
         has_media: &impl Fn(&str) -> bool,
     ) -> Result<Entry, String> {
         let fields = &record.fields;
-        if fields.len() > self.count {
+        if !self.fits(fields) {
             return Err(format!("expected {} fields, found {}", self.count, fields.len()));
         }
         let field = |column: usize| fields.get(column).map_or("", |field| unmarked(field).trim());
         let given = |column: Option<usize>| {
             column.map(field).filter(|text| !text.is_empty()).map(str::to_owned)
         };
-        let number = Number::parse_voice(field(self.number)).map_err(|error| error.to_string())?;
+        let number = phone_number(field(self.number)).map_err(|error| error.to_string())?;
         let variables: Variables = self
             .places
             .iter()
@@ -180,7 +226,7 @@ impl Columns {
 
     /// A record in the list's own columns.
     fn row(&self, fields: &[String]) -> String {
-        if fields.len() > self.count {
+        if !self.fits(fields) {
             return self.misfit(&fields.join(","));
         }
         let field = |column: &usize| fields.get(*column).map_or("", |field| unmarked(field));
@@ -211,20 +257,36 @@ fn is_area(text: &str) -> bool {
     digits && text.starts_with('0') && matches!(text.len(), 3 | 4)
 }
 
-/// Skips title rows up to the header. A row with a phone number is never a title.
-fn header(records: impl Iterator<Item = Result<Record, CsvError>>) -> Result<Record, RosterError> {
-    let mut missing = RosterError::Empty;
+/// Skips title rows up to the header. A row with a phone number is never a title. A bare column of
+/// numbers gets a header made up for it, and the rows that were read on the way are given back.
+fn header(
+    records: impl Iterator<Item = Result<Record, CsvError>>,
+) -> Result<(Record, Vec<Record>), RosterError> {
+    let mut above: Vec<Record> = Vec::new();
     for record in records.take(MAX_TITLE_ROWS + 1) {
         let record = record?;
-        missing = RosterError::NoNumbers;
-        if record.fields.iter().any(|field| Number::parse_voice(unmarked(field)).is_ok()) {
+        let number = record.fields.iter().position(|field| is_number(field));
+        if number.is_none() && number_column(&record.fields).is_some() {
+            return Ok((record, Vec::new()));
+        }
+        above.push(record);
+        let Some(column) = number else { continue };
+        let cells = |row: &Record| row.fields.iter().filter(|cell| !cell.trim().is_empty()).count();
+        if above.iter().any(|row| cells(row) > 1) {
             break;
         }
-        if number_column(&record.fields).is_some() {
-            return Ok(record);
-        }
+        // A mistyped number above the first valid one is a row, not a title.
+        above.retain(|row| !is_title(&row.fields.concat()));
+        let fields = repeat_n("", column).chain(["number"]).map(str::to_owned).collect();
+        return Ok((Record { line: 0, fields }, above));
     }
-    Err(missing)
+    Err(if above.is_empty() { RosterError::Empty } else { RosterError::NoNumbers })
+}
+
+/// Words, with no more digits than a date has.
+fn is_title(text: &str) -> bool {
+    let has_words = text.contains(|c: char| c.is_alphabetic() && c != 'E');
+    has_words && text.chars().filter(|c| c.is_numeric()).count() <= 8
 }
 
 /// Reads a list. `has_media` says whether the application's media library has a file; `limit` is for
@@ -240,13 +302,21 @@ pub fn read(
     limit: usize,
 ) -> Result<Roster, RosterError> {
     let is_blank = |record: &Record| record.fields.iter().all(|field| field.trim().is_empty());
-    let mut records = Records::of(text).filter(|record| !record.as_ref().is_ok_and(is_blank));
-    let head = header(&mut records)?;
+    let records = Records::of(text);
+    let may_split_amounts = records.may_split_amounts();
+    let mut records = records.filter(|record| !record.as_ref().is_ok_and(is_blank));
+    let (head, first_rows) = header(&mut records)?;
     // Contents whose places cannot be read were refused when the campaign was made.
     let columns = Columns::of(&head, &contents.places().unwrap_or_default())?;
-    let mut roster = Roster { head: columns.row(&head.fields), ..Roster::default() };
+    let mut roster = Roster {
+        head: columns.row(&head.fields),
+        columns: columns.described(&head),
+        ..Roster::default()
+    };
+    let amounts =
+        if may_split_amounts { columns.split_amounts(text, &head, contents) } else { Vec::new() };
     let mut seen = HashSet::new();
-    for (count, record) in records.enumerate() {
+    for (count, record) in first_rows.into_iter().map(Ok).chain(records).enumerate() {
         if count == limit {
             return Err(RosterError::TooLong { limit });
         }
@@ -258,7 +328,8 @@ pub fn read(
                 continue;
             }
         };
-        match columns.entry(&record, contents, &has_media) {
+        let split = amounts.iter().find_map(|amount| amount.problem(&record.fields));
+        match split.map_or_else(|| columns.entry(&record, contents, &has_media), Err) {
             Ok(entry) if seen.insert(entry.number.stored()) => roster.entries.push(entry),
             Ok(_) => roster.duplicates += 1,
             Err(reason) => {
@@ -349,10 +420,38 @@ mod tests {
         for text in [
             "to,greeting,金额,userdata\r13800100001,hello,1,a\r",
             "一月名单\t\t\n\t\t\n手机号码\tGREETING\t金额\tUserData\n'13800100001\thello\t1\ta\n\t\t\n",
+            "催缴电话\n*手机号（必填）,greeting,金额,userdata\n13800100001.0,hello,1,a,,\n",
+            "家长电话,greeting,金额,userdata\n138-0010-0001,hello,1,a\n",
             "Mobile;greeting;金额;userdata\n=\"13800100001\";hello;1;a",
         ] {
             let roster = read_it(text).unwrap();
             assert_eq!((&roster.entries, roster.rejected.len()), (&clean.entries, 0), "{text:?}");
+        }
+    }
+
+    #[test]
+    fn an_amount_that_a_comma_has_split_is_rejected() {
+        // The column after the amount, the ends of the rows, and how many are rejected.
+        let cases: [(&str, &[&str], usize); 11] = [
+            (",备注", &["1,234.50", "8"], 1),
+            (",备注", &["1,200"], 1),
+            (",姓名", &["¥1,234.50"], 1),
+            (",姓名", &["1,200", "8,甲"], 1),
+            (",余额", &["1,234.50,"], 1),
+            ("", &["1,234.50"], 1),
+            (",", &["1,200"], 1),
+            (",备注", &["\"1,234.50\",301", "1.00,234.50"], 0),
+            (",房间", &["8,301", "9,302"], 0),
+            (",余额", &["8,234.50"], 0),
+            (",面积", &["8,120.5", "8,89.5"], 0),
+        ];
+        for (next, ends, rejected) in cases {
+            let rows =
+                ends.iter().enumerate().map(|(n, end)| format!("1380010000{n},hello,{end}\n"));
+            let text = format!("to,greeting,金额{next}\n{}", rows.collect::<String>());
+            let roster = read_it(&text).unwrap();
+            assert_eq!(roster.rejected.len(), rejected, "{text}");
+            assert!(roster.rejected.iter().all(|row| row.reason.contains("comma")), "{text}");
         }
     }
 

@@ -2,6 +2,7 @@
 
 use super::FORMULA;
 use crate::Number;
+use crate::numbers::NumberError;
 
 /// Headers of the number column. One of the first group wins over one of the second.
 #[rustfmt::skip]
@@ -10,20 +11,55 @@ const NUMBER_HEADERS: [&[&str]; 2] = [
     &[
         "mobile", "tel", "telephone", "cellphone", "msisdn", "phonenumber", "mobilenumber",
         "mobilephone", "手机", "手机号码", "电话号码", "联系电话", "联系方式", "移动电话", "客户电话",
-        "客户手机", "客户手机号", "被叫", "被叫号码",
+        "客户手机", "客户手机号", "被叫", "被叫号码", "电话号", "联系号码", "客户号码", "外呼号码", "座机",
+        "座机号", "座机号码", "固话", "cell", "phoneno", "mobileno", "telno", "cellnumber",
+        "contactnumber", "telephonenumber", "mobilephonenumber", "cellphonenumber",
     ],
 ];
+
+/// Endings of other such headers, as in `家长手机号` or `Work Phone`.
+const HEADER_ENDINGS: [&str; 8] =
+    ["手机", "手机号", "手机号码", "电话", "电话号码", "phone", "phonenumber", "mobile"];
+const NOTE_HEADERS: [&str; 7] = ["note", "notes", "remark", "reason", "备注", "原因", "说明"];
+
+/// Whether a column of this name holds free text.
+pub(crate) fn is_note_header(name: &str) -> bool {
+    NOTE_HEADERS.iter().any(|known| known.eq_ignore_ascii_case(name))
+}
 
 /// The number column, if `cells` is a header row.
 pub(crate) fn number_column(cells: &[impl AsRef<str>]) -> Option<usize> {
     let name = |cell: &str| unmarked(cell).trim().replace([' ', '_', '-'], "").to_lowercase();
     let names: Vec<String> = cells.iter().map(|cell| name(cell.as_ref())).collect();
-    NUMBER_HEADERS.iter().find_map(|known| names.iter().position(|name| known.contains(&&**name)))
+    let among = |names: &[String]| {
+        NUMBER_HEADERS
+            .iter()
+            .find_map(|known| names.iter().position(|name| known.contains(&&**name)))
+    };
+    among(&names).or_else(|| {
+        let names: Vec<String> = names.iter().map(|name| undecorated(name)).collect();
+        // A lone cell that ends so is more likely a title.
+        let is_title = names.iter().filter(|name| !name.is_empty()).count() < 2;
+        let ends = |name: &String| HEADER_ENDINGS.iter().any(|ending| name.ends_with(ending));
+        among(&names).or_else(|| names.iter().position(ends).filter(|_| !is_title))
+    })
+}
+
+/// `手机号` of `*手机号1（必填）`.
+fn undecorated(name: &str) -> String {
+    let name = name.split(['(', '（']).next().unwrap_or(name);
+    let name = name.trim_matches(['*', '.', ':', '：', '#']);
+    name.strip_suffix('1').unwrap_or(name).to_owned()
 }
 
 /// Whether the cell is a mobile, landline or foreign number.
-pub(super) fn is_number(cell: &str) -> bool {
-    Number::parse_voice(unmarked(cell).trim_matches('"')).is_ok()
+pub(crate) fn is_number(cell: &str) -> bool {
+    phone_number(unmarked(cell).trim_matches('"')).is_ok()
+}
+
+/// A cell's number. Scripts that read the column as decimals write `13800100001.0`.
+pub(crate) fn phone_number(cell: &str) -> Result<Number, NumberError> {
+    Number::parse_voice(cell.strip_suffix(".0").or(cell.strip_suffix(".00")).unwrap_or(cell))
 }
 
 /// A cell without the marker that makes a spreadsheet treat it as text: `="…"`, or an apostrophe

@@ -1,13 +1,12 @@
 //! Finds the numbers in a do-not-call file. A missed number would be called, so everything that
 //! looks like one is either returned or reported.
 
-use super::{Records, number_column, unmarked};
+use super::{Column, ColumnRole, Records, is_note_header, number_column, unmarked};
 use crate::numbers::{NumberError, fold, is_invisible, is_scientific};
 use crate::{Number, NumberClass};
 
 /// A header that contains one of these is that of a number column.
 const HEADER_WORDS: [&str; 5] = ["手机", "电话", "座机", "phone", "mobile"];
-const NOTE_HEADERS: [&str; 7] = ["note", "notes", "remark", "reason", "备注", "原因", "说明"];
 /// The most space-separated groups of one number: `+86 138 0010 0001`.
 const MAX_GROUPS: usize = 4;
 /// How much of a cell a problem quotes.
@@ -24,6 +23,8 @@ pub struct Row {
     pub note: String,
     /// Why the row, or a part of it, is not listed.
     pub problem: Option<String>,
+    /// Of a header row: the columns that it names.
+    pub columns: Vec<Column>,
 }
 
 /// The rows of a file.
@@ -42,6 +43,7 @@ pub fn rows(text: &str) -> impl Iterator<Item = Row> {
         let mut row = read_row(&cells, first, header.as_ref());
         has_numbers |= !row.numbers.is_empty();
         if !has_numbers && let Some(found) = Header::of(&cells) {
+            row.columns = found.columns(&cells);
             header = Some(found);
             row.problem = Some("header row".to_owned());
         }
@@ -68,8 +70,22 @@ impl Header {
                 || (!is_title && HEADER_WORDS.iter().any(|word| name.contains(word)))
         };
         let is_numbers: Vec<bool> = names.iter().map(is_numbers).collect();
-        let note = names.iter().position(|name| NOTE_HEADERS.contains(&name.as_str()));
+        let note = names.iter().position(|name| is_note_header(name));
         is_numbers.contains(&true).then_some(Self { is_numbers, note })
+    }
+
+    fn columns(&self, cells: &[&str]) -> Vec<Column> {
+        let column = |(index, name): (usize, &&str)| {
+            let role = if self.is_numbers[index] {
+                ColumnRole::Number
+            } else if self.note == Some(index) {
+                ColumnRole::Note
+            } else {
+                ColumnRole::Ignored
+            };
+            Column { name: (*name).to_owned(), role }
+        };
+        cells.iter().enumerate().take(super::MAX_FIELDS).map(column).collect()
     }
 }
 

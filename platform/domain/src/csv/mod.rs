@@ -4,8 +4,8 @@ mod cells;
 pub mod do_not_call;
 mod records;
 
-pub(crate) use cells::number_column;
 pub use cells::unmarked;
+pub(crate) use cells::{is_note_header, is_number, number_column, phone_number};
 pub use records::Records;
 
 /// The longest field that is read, bytes.
@@ -24,6 +24,46 @@ pub struct Record {
     pub line: u32,
     /// Its fields, without their quotes.
     pub fields: Vec<String>,
+}
+
+/// A column that a header names.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Column {
+    /// Its header.
+    pub name: String,
+    /// What an import does with it.
+    pub role: ColumnRole,
+}
+
+/// What an import does with a column.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ColumnRole {
+    /// Phone numbers.
+    Number,
+    /// Fills a placeholder of a campaign's contents.
+    Content,
+    /// Echoed in callbacks.
+    Userdata,
+    /// The callee's area code.
+    Area,
+    /// The note of a do-not-call entry.
+    Note,
+    /// Not used.
+    Ignored,
+}
+
+impl ColumnRole {
+    /// Its name in the API.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Number => "number",
+            Self::Content => "content",
+            Self::Userdata => "userdata",
+            Self::Area => "area",
+            Self::Note => "note",
+            Self::Ignored => "ignored",
+        }
+    }
 }
 
 /// A record that cannot be read: fault of the client.

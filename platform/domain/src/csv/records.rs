@@ -28,6 +28,7 @@ pub struct Records<'a> {
     /// read again this way, which keeps the cost linear.
     single_lines_above: usize,
     is_lenient: bool,
+    is_delimiter_named: bool,
 }
 
 impl<'a> Records<'a> {
@@ -49,6 +50,7 @@ impl<'a> Records<'a> {
             line: 1,
             single_lines_above: usize::MAX,
             is_lenient: false,
+            is_delimiter_named: named.is_some(),
         }
     }
 
@@ -56,6 +58,12 @@ impl<'a> Records<'a> {
     #[must_use]
     pub(super) fn lenient(self) -> Self {
         Self { is_lenient: true, ..self }
+    }
+
+    /// Whether an unquoted thousands separator may have split a cell. A file that names its delimiter
+    /// was written by a program, which quotes such cells.
+    pub(crate) fn may_split_amounts(&self) -> bool {
+        self.delimiter == ',' && !self.is_delimiter_named
     }
 
     fn advance(&mut self, bytes: usize) {

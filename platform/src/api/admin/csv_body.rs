@@ -1,13 +1,13 @@
 //! CSV files as bodies: any media type. A place among the account's lists on their way in is taken
 //! before the first byte is read, so that lists hold a bounded part of the memory.
 
-use std::sync::Arc;
-
+use poem::http::header::CONTENT_LENGTH;
 use poem::{Body, Request, RequestBody, Result};
 use poem_openapi::payload::{Payload as _, PlainText};
 use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use yunling_app::batches::submit::BatchPlace;
+use yunling_app::requests::list_text::ListFile;
 use yunling_app::{App, AppError};
 use yunling_domain::AccountId;
 
@@ -17,7 +17,11 @@ use crate::api::body;
 const LIST_BYTES: usize = 16 * 1024 * 1024;
 
 /// A file that is not read yet.
-pub(super) struct CsvBody(Body);
+pub(super) struct CsvBody {
+    body: Body,
+    charset: Option<String>,
+    declared_bytes: Option<usize>,
+}
 
 impl CsvBody {
     /// The file, of at most 16 MiB, and its place, which is given back when the list is stored.
@@ -28,10 +32,13 @@ impl CsvBody {
         self,
         app: &App,
         account: &AccountId,
-    ) -> Result<(Arc<[u8]>, BatchPlace), AppError> {
+    ) -> Result<(ListFile, BatchPlace), AppError> {
+        if self.declared_bytes.is_some_and(|bytes| bytes > LIST_BYTES) {
+            return Err(body::too_large(LIST_BYTES));
+        }
         let place = app.batch_room().enter(account)?;
-        let bytes = body::read(self.0, LIST_BYTES).await?;
-        Ok((bytes.into(), place))
+        let bytes = body::read(self.body, LIST_BYTES).await?;
+        Ok((ListFile { bytes: bytes.into(), charset: self.charset }, place))
     }
 }
 
@@ -49,10 +56,16 @@ impl<'a> ApiExtractor<'a> for CsvBody {
     }
 
     async fn from_request(
-        _: &'a Request,
+        request: &'a Request,
         body: &mut RequestBody,
         _: ExtractParamOptions<()>,
     ) -> Result<Self> {
-        Ok(Self(body.take()?))
+        let mut parameters = request.content_type().unwrap_or_default().split(';');
+        let charset = parameters.find_map(|parameter| {
+            let (name, value) = parameter.trim().split_once('=')?;
+            name.eq_ignore_ascii_case("charset").then(|| value.trim_matches('"').to_owned())
+        });
+        let declared_bytes = request.header(CONTENT_LENGTH).and_then(|bytes| bytes.parse().ok());
+        Ok(Self { body: body.take()?, charset, declared_bytes })
     }
 }

@@ -15,6 +15,7 @@ use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
 use super::csv_body::CsvBody;
+use super::list_preview::{ListPreview, RejectedLine};
 use super::query::{page, shown};
 use crate::api::tags::Tags;
 
@@ -83,14 +84,6 @@ struct UploadedDoNotCall {
     rejected: u64,
     /// The first 10,000 of them.
     reasons: Vec<RejectedLine>,
-}
-
-/// A line that was passed over.
-#[derive(Debug, Object)]
-struct RejectedLine {
-    /// From 1.
-    line: u32,
-    reason: String,
 }
 
 impl From<Uploaded> for UploadedDoNotCall {
@@ -187,6 +180,26 @@ impl DoNotCallApi {
     ) -> Result<Json<UploadedDoNotCall>, Problem> {
         let (file, _place) = body.read(&app, caller.0.account()).await?;
         Ok(Json(upload::run(&app, &caller.0, file).await?.into()))
+    }
+
+    /// Preview a do-not-call file
+    ///
+    /// Reads a file as an upload does and stores nothing. Returns its columns, first numbers, counts and
+    /// rejected rows. Needs the scope `notices:send`.
+    #[oai(
+        path = "/api/v1/do-not-call/preview",
+        method = "post",
+        operation_id = "previewDoNotCall",
+        tag = "Tags::Campaigns"
+    )]
+    async fn preview_do_not_call(
+        &self,
+        caller: Caller<SendNotices>,
+        app: Data<&App>,
+        body: CsvBody,
+    ) -> Result<Json<ListPreview>, Problem> {
+        let (file, _place) = body.read(&app, caller.0.account()).await?;
+        Ok(Json(upload::preview(&app, &caller.0, file).await?.into()))
     }
 
     /// Remove a number not to be called

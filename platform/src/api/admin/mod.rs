@@ -25,6 +25,7 @@ mod do_not_call;
 mod flows;
 mod invitations;
 mod jobs;
+mod list_preview;
 mod me;
 mod media;
 mod misfit;

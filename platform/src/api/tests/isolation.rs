@@ -15,7 +15,7 @@ use super::{ctc, ctc_recordings};
 use crate::api::spec;
 
 /// Operations of the admin API that need the scope `notices:send`.
-const SENDING: [&str; 14] = [
+const SENDING: [&str; 16] = [
     "pauseBatch",
     "resumeBatch",
     "cancelBatch",
@@ -23,12 +23,14 @@ const SENDING: [&str; 14] = [
     "changeCampaign",
     "uploadCampaignNumbers",
     "addCampaignNumbers",
+    "previewCampaignNumbers",
     "startCampaign",
     "pauseCampaign",
     "resumeCampaign",
     "cancelCampaign",
     "addDoNotCall",
     "uploadDoNotCall",
+    "previewDoNotCall",
     "removeDoNotCall",
 ];
 

@@ -38,6 +38,7 @@ mod reading;
 mod reports;
 mod resources;
 mod room;
+mod saved_files;
 mod sign_in;
 mod talks;
 mod timelines;

@@ -5,7 +5,7 @@ use std::collections::HashSet;
 
 use sea_orm::{
     ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter,
-    QuerySelect,
+    QueryOrder, QuerySelect,
 };
 use serde_json::Value;
 use yunling_domain::{AccountId, Micros, NodeNumber, RequestId};
@@ -112,6 +112,33 @@ pub async fn listed_numbers(
         .all(connection)
         .await?;
     Ok(rows.into_iter().collect())
+}
+
+/// How many numbers a list that is loading has stored after the campaign's first `total`.
+///
+/// # Errors
+/// Those of a read.
+pub async fn stored_after(
+    connection: &impl ConnectionTrait,
+    id: &RequestId,
+    total: u32,
+) -> Result<u32, StoreError> {
+    let places = || {
+        campaign_number::Entity::find()
+            .select_only()
+            .column(campaign_number::Column::N)
+            .filter(campaign_number::Column::RequestId.eq(id.as_str()))
+            .filter(campaign_number::Column::N.gte(narrow(total)))
+    };
+    let first: Option<i32> =
+        places().order_by_asc(campaign_number::Column::N).into_tuple().one(connection).await?;
+    // Rows that do not begin at `total` are the rest of a list that is being dropped.
+    if first != Some(narrow(total)) {
+        return Ok(0);
+    }
+    let last: Option<i32> =
+        places().order_by_desc(campaign_number::Column::N).into_tuple().one(connection).await?;
+    Ok(last.map_or(0, |last| (last.unsigned_abs() + 1).saturating_sub(total)))
 }
 
 /// Drops some rows that are not of the list as it stands: numbers beyond its total, which are those of the

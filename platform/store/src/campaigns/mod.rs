@@ -25,7 +25,7 @@ pub use define::{NewCampaign, insert};
 pub use feed::{DueNumber, upcoming};
 pub use lists::{
     ListCounts, ListKind, NewEntry, add_entries, add_rejected, drop_entries, list_done,
-    list_failed, listed_numbers, open_list,
+    list_failed, listed_numbers, open_list, stored_after,
 };
 pub use redefine::{Redefinition, ask_again, redefine};
 pub use report::{Hour, NumberRow, Outcomes, hours, numbers, outcomes, rejected, user_data};

@@ -138,6 +138,17 @@ mod tests {
     }
 
     #[test]
+    fn pasted_lists_give_every_number() {
+        for (name, count) in [("bom-first", 3), ("fullwidth-commas", 3), ("newlines", 4)] {
+            let path = format!("{}/fixtures/batch-{name}.json", env!("CARGO_MANIFEST_DIR"));
+            let body: serde_json::Value =
+                serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
+            let (entries, _, valid) = read_all(body["to"].as_str().unwrap());
+            assert_eq!((entries.len(), valid), (count, count), "{name}");
+        }
+    }
+
+    #[test]
     fn none_that_is_valid_and_too_many_are_refused() {
         let refused = |to: &str| {
             let refusal = read(to, 2, |_| ()).unwrap_err();

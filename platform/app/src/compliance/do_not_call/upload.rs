@@ -2,13 +2,12 @@
 
 use super::note;
 use crate::auth::{Granted, SendNotices};
-use crate::requests::list_text;
+use crate::requests::list_text::{ListFile, PREVIEW_REASONS, PREVIEW_ROWS, Preview};
 use crate::{App, AppError, background};
 use std::collections::HashSet;
-use std::sync::Arc;
 use yunling_domain::csv;
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
-use yunling_domain::{Micros, Number};
+use yunling_domain::{Micros, Number, numbers};
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::do_not_call::{self, Listed};
 use yunling_store::{BULK_ROWS, Lane, StoreError};
@@ -29,6 +28,8 @@ pub struct Uploaded {
     pub rejected: u64,
     /// The first of them: line and reason.
     pub reasons: Vec<(u32, String)>,
+    /// The columns of its header, if it has one.
+    pub columns: Vec<csv::Column>,
 }
 
 /// Takes the file in. Numbers are on the list some hundreds at a time; a file that was not taken to
@@ -39,19 +40,10 @@ pub struct Uploaded {
 pub async fn run(
     app: &App,
     caller: &Granted<SendNotices>,
-    file: Arc<[u8]>,
+    file: ListFile,
 ) -> Result<Uploaded, AppError> {
-    if file.is_empty() {
-        let expected = "the file is empty: expected a number on each line";
-        return Err(AppError::field(BAD_PARAMETER, "body", expected));
-    }
     let (now, who) = (app.clock().now(), caller.who().to_owned());
-    let added_by = who.clone();
-    let reading = background::run(move || read(&file, &added_by, now));
-    let (listed, mut uploaded) = reading.await.unwrap_or_else(|error| {
-        tracing::error!(%error, "reading a do-not-call list failed");
-        Err(AppError::new(INTERNAL))
-    })?;
+    let (listed, mut uploaded) = read_in_background(file, who.clone(), now).await?;
     let writer = app.store().writer();
     for turn in listed.chunks(BULK_ROWS) {
         let (account, turn) = (caller.account().clone(), turn.to_vec());
@@ -82,8 +74,47 @@ pub async fn run(
     Ok(uploaded)
 }
 
-fn read(file: &[u8], added_by: &str, now: Micros) -> Result<(Vec<Listed>, Uploaded), AppError> {
-    let text = list_text::read(file)?;
+/// What [`run`] would make of the file. Nothing is stored.
+///
+/// # Errors
+/// `BAD_PARAMETER` for a file that is empty or no text.
+pub async fn preview(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    file: ListFile,
+) -> Result<Preview, AppError> {
+    let (listed, mut uploaded) =
+        read_in_background(file, caller.who().to_owned(), app.clock().now()).await?;
+    uploaded.reasons.truncate(PREVIEW_REASONS);
+    let row = |one: &Listed| (numbers::echo(&one.number), vec![one.note.clone()]);
+    Ok(Preview {
+        columns: uploaded.columns,
+        rows: listed.iter().take(PREVIEW_ROWS).map(row).collect(),
+        numbers: listed.len() as u64,
+        duplicates: uploaded.duplicates,
+        rejected: uploaded.rejected,
+        reasons: uploaded.reasons,
+    })
+}
+
+async fn read_in_background(
+    file: ListFile,
+    added_by: String,
+    now: Micros,
+) -> Result<(Vec<Listed>, Uploaded), AppError> {
+    if file.bytes.is_empty() {
+        let expected = "the file is empty: expected a number on each line";
+        return Err(AppError::field(BAD_PARAMETER, "body", expected));
+    }
+    let reading = background::run(move || read(&file, &added_by, now));
+    reading.await.unwrap_or_else(|error| {
+        tracing::error!(%error, "reading a do-not-call list failed");
+        Err(AppError::new(INTERNAL))
+    })
+}
+
+fn read(file: &ListFile, added_by: &str, now: Micros) -> Result<(Vec<Listed>, Uploaded), AppError> {
+    let text = file.text()?;
     let (mut listed, mut uploaded) = (Vec::new(), Uploaded::default());
     let mut seen = HashSet::new();
     for row in csv::do_not_call::rows(&text) {
@@ -95,6 +126,9 @@ fn read(file: &[u8], added_by: &str, now: Micros) -> Result<(Vec<Listed>, Upload
             } else {
                 uploaded.duplicates += 1;
             }
+        }
+        if !row.columns.is_empty() {
+            uploaded.columns = row.columns;
         }
         if let Some(problem) = row.problem {
             uploaded.rejected += 1;

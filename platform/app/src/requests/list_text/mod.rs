@@ -1,29 +1,92 @@
 //! The text of a list of numbers as people's spreadsheets save it: UTF-8; GB18030 (GBK), which is what
-//! Excel on a Chinese Windows makes of "CSV"; or UTF-16 with its mark. An .xlsx workbook becomes CSV.
+//! Excel on a Chinese Windows makes of "CSV"; or UTF-16. An .xlsx workbook becomes CSV.
 
+mod preview;
+#[cfg(test)]
+mod properties;
 mod workbook;
 
+pub use preview::Preview;
+pub(crate) use preview::{PREVIEW_REASONS, PREVIEW_ROWS};
+
+use super::multipart;
 use crate::AppError;
-use encoding_rs::{Encoding, GB18030, UTF_8};
+use encoding_rs::{Encoding, GB18030, UTF_8, UTF_16BE, UTF_16LE};
 use std::borrow::Cow;
+use std::sync::Arc;
 use yunling_domain::error_code::BAD_PARAMETER;
+
+/// An uploaded list.
+#[derive(Debug, Clone)]
+pub struct ListFile {
+    /// The request's body.
+    pub bytes: Arc<[u8]>,
+    /// The `charset` of its Content-Type.
+    pub charset: Option<String>,
+}
+
+impl From<&[u8]> for ListFile {
+    fn from(bytes: &[u8]) -> Self {
+        Self { bytes: bytes.into(), charset: None }
+    }
+}
+
+impl From<Vec<u8>> for ListFile {
+    fn from(bytes: Vec<u8>) -> Self {
+        Self { bytes: bytes.into(), charset: None }
+    }
+}
+
+impl ListFile {
+    /// Its text, as [`read`] gives it.
+    pub(crate) fn text(&self) -> Result<Cow<'_, str>, AppError> {
+        let file = multipart::file(&self.bytes)?;
+        let declared = self.charset.as_deref().and_then(|charset| as_declared(file, charset));
+        declared.map_or_else(|| read(file), Ok)
+    }
+}
+
+/// Short GBK text can be valid UTF-8 too, and only the declared charset tells. HTTP libraries also
+/// declare defaults such as ISO-8859-1, so a charset counts only where the bytes support it.
+fn as_declared<'a>(file: &'a [u8], charset: &str) -> Option<Cow<'a, str>> {
+    let encoding = Encoding::for_label(charset.as_bytes())?;
+    let is_chinese = |text: &str| text.contains(|c| matches!(c, '\u{4e00}'..='\u{9fff}'));
+    let is_other = encoding.is_single_byte()
+        || !encoding.is_ascii_compatible()
+        || Encoding::for_bom(file).is_some()
+        // Workbooks and UTF-16.
+        || file.contains(&0)
+        || str::from_utf8(file).is_ok_and(is_chinese);
+    if is_other { None } else { encoding.decode_without_bom_handling_and_without_replacement(file) }
+}
+
+/// UTF-16 without a byte order mark: every digit has a zero byte.
+fn unmarked_utf16(file: &[u8]) -> Option<&'static Encoding> {
+    let start = &file[..file.len().min(4_096)];
+    let zeros = |from| start.iter().skip(from).step_by(2).filter(|byte| **byte == 0).count();
+    let (even, odd) = (zeros(0), zeros(1));
+    (even.max(odd) > 4 + start.len() / 16).then_some(if odd > even { UTF_16LE } else { UTF_16BE })
+}
 
 /// Reads a file whole, without its byte order mark. What is not UTF-8 already becomes a text of its
 /// own, at most half as long again as the file; whoever calls bounds the file.
 ///
 /// # Errors
 /// `BAD_PARAMETER` for bytes that are a text in none of the encodings.
-pub(crate) fn read(file: &[u8]) -> Result<Cow<'_, str>, AppError> {
+fn read(file: &[u8]) -> Result<Cow<'_, str>, AppError> {
     let invalid = |problem: &str| AppError::field(BAD_PARAMETER, "body", problem);
     if file.starts_with(b"PK\x03\x04") {
-        return workbook::to_csv(file).map(Cow::Owned).map_err(|problem| invalid(&problem));
+        let mut text = workbook::to_csv(file).map_err(|problem| invalid(&problem))?;
+        // The cells are exact, so the reader need not detect anything. No line is added.
+        text.insert_str(0, "sep=,");
+        return Ok(Cow::Owned(text));
     }
     if file.starts_with(b"\xd0\xcf\x11\xe0") {
         return Err(invalid(
             "this is an .xls or password-protected workbook: save it as .xlsx or CSV",
         ));
     }
-    let text = match Encoding::for_bom(file) {
+    let text = match Encoding::for_bom(file).or_else(|| Some((unmarked_utf16(file)?, 0))) {
         Some((encoding, mark_bytes)) => {
             encoding.decode_without_bom_handling_and_without_replacement(&file[mark_bytes..])
         }
@@ -62,6 +125,21 @@ mod tests {
         }
         // A character that GBK does not have: four bytes.
         assert_eq!(read(b"\x95\x32\x82\x36,1").unwrap(), "\u{20000},1");
+    }
+
+    #[test]
+    fn a_declared_charset_counts_where_the_bytes_support_it() {
+        let cases: [(&[u8], &str, &str); 5] = [
+            (b"\xd0\xa1\xd0\xbb", "GBK", "小谢"),
+            ("号码".as_bytes(), "GBK", "号码"),
+            ("é".as_bytes(), "ISO-8859-1", "é"),
+            (b"\xba\xc5\xc2\xeb", "utf-8", "号码"),
+            (b"12", "utf-16", "12"),
+        ];
+        for (bytes, charset, text) in cases {
+            let file = ListFile { bytes: bytes.into(), charset: Some(charset.to_owned()) };
+            assert_eq!(file.text().unwrap(), text, "{charset}");
+        }
     }
 
     #[test]

@@ -109,13 +109,13 @@ fn shown(value: &DataRef<'_>) -> String {
 }
 
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
     use std::io::Write;
     use yunling_fuzz::{Limits, Target};
 
-    fn workbook(sheets: &[&[u8]]) -> Vec<u8> {
+    pub(in crate::requests::list_text) fn workbook(sheets: &[&[u8]]) -> Vec<u8> {
         let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
         let mut part = |name: &str, bytes: &[u8]| {
             let fast = zip::write::SimpleFileOptions::default().compression_level(Some(1));

@@ -1,4 +1,5 @@
 //! Campaigns: made, given their list, started and stopped, tried dry, and reported on.
+//! Long because one `impl` holds all operations with their descriptions.
 
 mod definition;
 mod view;
@@ -11,7 +12,9 @@ use poem_openapi::payload::Json;
 use poem_openapi::{ApiResponse, OpenApi};
 use yunling_app::auth::{ReadCalls, SendNotices};
 use yunling_app::campaigns::change::{self, Change};
-use yunling_app::campaigns::{create, get, list, plan, redefine, report, upload_list};
+use yunling_app::campaigns::{
+    create, get, list, plan, preview_list, redefine, report, upload_list,
+};
 use yunling_app::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_domain::error_code::BAD_PARAMETER;
@@ -27,6 +30,7 @@ use super::Problem;
 use super::caller::Caller;
 use super::csv_body::CsvBody;
 use super::csv_file::CsvFile;
+use super::list_preview::ListPreview;
 use super::once::{OnceAnswer, keyed};
 use super::query::page;
 use super::spelling::SpellChecked;
@@ -156,8 +160,8 @@ impl CampaignsApi {
 
     /// Upload a campaign's list
     ///
-    /// The body is a CSV file in UTF-8 or GB18030 (GBK) of at most 16 MiB: a head; a column `number`
-    /// (or `to`, `phone`, `号码`, `电话`, `手机号`); a column for each `{name}` of the contents;
+    /// The body is a CSV, text or .xlsx file of at most 16 MiB: a header; a column `number`
+    /// (or `phone`, `mobile`, `号码`, `手机号` and similar); a column for each `{name}` of the contents;
     /// `userdata` and `area` (an area code) if you like. It replaces the list before. A row that cannot be called is
     /// not taken: `rejected.csv` gives it back with the reason. A draft takes it, and a paused recurring
     /// campaign, for its runs from then on. Needs the scope `notices:send`.
@@ -200,6 +204,30 @@ impl CampaignsApi {
         body: CsvBody,
     ) -> Result<Json<UploadedList>, Problem> {
         uploaded(&app, &caller, campaign_id.0, ListKind::More, body).await
+    }
+
+    /// Preview a campaign's list
+    ///
+    /// Reads a file as an upload does and stores nothing. Returns its columns, the first rows as they will
+    /// be spoken, counts and rejected rows. Needs the scope `notices:send`.
+    #[oai(
+        path = "/api/v1/campaigns/:campaignId/numbers/preview",
+        method = "post",
+        operation_id = "previewCampaignNumbers",
+        tag = "Tags::Campaigns"
+    )]
+    async fn preview_campaign_numbers(
+        &self,
+        caller: Caller<SendNotices>,
+        app: Data<&App>,
+        /// The campaign.
+        #[oai(name = "campaignId")]
+        campaign_id: Path<String>,
+        body: CsvBody,
+    ) -> Result<Json<ListPreview>, Problem> {
+        let id = RequestId::new(campaign_id.0);
+        let (file, _place) = body.read(&app, caller.0.account()).await?;
+        Ok(Json(preview_list::run(&app, &caller.0, &id, file).await?.into()))
     }
 
     /// List a campaign's numbers

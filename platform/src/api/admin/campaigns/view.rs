@@ -125,6 +125,9 @@ pub(super) struct Campaign {
     progress: CampaignSummary,
     /// As it was asked for, with what was left out.
     definition: NewCampaign,
+    /// While the state is `loading`: how many numbers of the incoming list are stored so far.
+    #[oai(skip_serializing_if_is_none)]
+    stored_numbers: Option<u32>,
     /// After a create or update: the unknown fields that were ignored, at most 50.
     #[oai(skip_serializing_if_is_none)]
     warnings: Option<Vec<String>>,
@@ -141,6 +144,7 @@ impl From<CampaignView> for Campaign {
         Self {
             progress: CampaignSummary::from(&view.progress),
             definition: NewCampaign::shown(&view),
+            stored_numbers: view.stored_numbers,
             warnings: None,
         }
     }

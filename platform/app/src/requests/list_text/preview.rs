@@ -1,0 +1,25 @@
+//! What an import would do with a file.
+
+use yunling_domain::csv::Column;
+
+/// How many accepted rows a preview shows.
+pub(crate) const PREVIEW_ROWS: usize = 5;
+/// How many rejected rows a preview shows.
+pub(crate) const PREVIEW_REASONS: usize = 100;
+
+/// A file as an import would read it. The list that it would join is not consulted.
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
+pub struct Preview {
+    /// The detected columns; none for a do-not-call file without a header.
+    pub columns: Vec<Column>,
+    /// The first numbers in national form, each with its spoken contents or its note.
+    pub rows: Vec<(String, Vec<String>)>,
+    /// Distinct valid numbers.
+    pub numbers: u64,
+    /// Numbers that the file repeats.
+    pub duplicates: u64,
+    /// Rejected rows.
+    pub rejected: u64,
+    /// The first of them: line and reason.
+    pub reasons: Vec<(u32, String)>,
+}

@@ -1,0 +1,68 @@
+//! The preview of a campaign's list or a do-not-call file.
+
+use poem_openapi::Object;
+use yunling_app::requests::list_text::Preview;
+
+/// A file as an import would read it. Numbers that are already on the list count as `numbers`.
+#[derive(Debug, Object)]
+pub(super) struct ListPreview {
+    /// The detected columns. Empty for a do-not-call file without a header.
+    columns: Vec<PreviewColumn>,
+    /// The first 5 numbers.
+    rows: Vec<PreviewRow>,
+    /// Distinct valid numbers.
+    numbers: u64,
+    /// Numbers that the file repeats.
+    duplicates: u64,
+    /// Rejected rows.
+    rejected: u64,
+    /// The first 100 of them.
+    reasons: Vec<RejectedLine>,
+}
+
+/// A column of a file.
+#[derive(Debug, Object)]
+struct PreviewColumn {
+    /// Its header.
+    name: String,
+    /// `number`, `content`, `userdata`, `area`, `note` or `ignored`.
+    role: String,
+}
+
+/// A number of a file.
+#[derive(Debug, Object)]
+struct PreviewRow {
+    /// National form.
+    number: String,
+    /// For a campaign, each content as it is spoken, or its voice file's name. For the do-not-call list,
+    /// the note.
+    texts: Vec<String>,
+}
+
+/// A line that was passed over.
+#[derive(Debug, Object)]
+pub(super) struct RejectedLine {
+    /// From 1.
+    pub(super) line: u32,
+    pub(super) reason: String,
+}
+
+impl From<Preview> for ListPreview {
+    fn from(preview: Preview) -> Self {
+        let Preview { columns, rows, numbers, duplicates, rejected, reasons } = preview;
+        let columns = columns
+            .into_iter()
+            .map(|column| PreviewColumn { name: column.name, role: column.role.name().to_owned() });
+        Self {
+            columns: columns.collect(),
+            rows: rows.into_iter().map(|(number, texts)| PreviewRow { number, texts }).collect(),
+            numbers,
+            duplicates,
+            rejected,
+            reasons: reasons
+                .into_iter()
+                .map(|(line, reason)| RejectedLine { line, reason })
+                .collect(),
+        }
+    }
+}
