@@ -2,14 +2,15 @@
 
 use leptos::prelude::*;
 
+use super::import::{self, Import};
 use crate::api::operations::{
-    add_do_not_call, list_do_not_call, remove_do_not_call, upload_do_not_call,
+    add_do_not_call, list_do_not_call, preview_do_not_call, remove_do_not_call, upload_do_not_call,
 };
 use crate::api::types::{DoNotCall, DoNotCallPage, NewDoNotCall, UploadedDoNotCall};
 use crate::lang::t;
 use crate::part::{
     Column, Load, Values, Work, button, column, column_with, cursor, dialog, empty, file, filters,
-    form, head, icon, listing, load, nothing, table, text, toast,
+    form, head, icon, listing, load, nothing, text, toast,
 };
 use crate::{session, time};
 
@@ -83,14 +84,19 @@ fn upload(found: Load<DoNotCallPage>) -> AnyView {
     (move || match done.get() {
         Some(done) => told(&done),
         None => {
-            let fields = file("file", t("号码文件", "File"))
+            let import = Import::new();
+            let field = file("file", t("号码文件", "File"))
                 .hint(t(
                     "支持 CSV、文本和 Excel（.xlsx），最大 16 MiB。自动识别号码列。",
                     "CSV, text or Excel (.xlsx), up to 16 MiB. Number columns are detected automatically.",
                 ))
                 .required()
                 .view(Some(work));
-            form(work, fields, t("上传", "Upload"), move |values: Values| {
+            let fields = view! {
+                {import.view(field, t("备注", "Note"), preview_do_not_call)}
+                {move || work.is_busy().then(|| import.progress(|| None))}
+            };
+            form(work, fields.into_any(), t("上传", "Upload"), move |values: Values| {
                 let Some(chosen) = values.file("file") else { return };
                 let request = upload_do_not_call().body(&chosen.into(), "text/csv");
                 work.run(request.send(), move |uploaded| {
@@ -105,14 +111,7 @@ fn upload(found: Load<DoNotCallPage>) -> AnyView {
 }
 
 fn told(done: &UploadedDoNotCall) -> AnyView {
-    let columns = vec![
-        column(t("行", "Line"), "num", |line: &crate::api::types::RejectedLine| {
-            line.line.into_any()
-        }),
-        column(t("原因", "Why"), "wide", |line| line.reason.clone().into_any()),
-    ];
-    let reasons =
-        if done.reasons.is_empty() { nothing() } else { table(&done.reasons, &columns, None) };
+    let reasons = import::reasons(&done.reasons);
     view! {
         <p class="num">{done.added}{t(" 个新号码，", " new, ")}{done.known}{t(" 个原来就在，", " already listed, ")}{done.duplicates}{t(" 个重复，", " duplicates, ")}{done.rejected}{t(" 行需要检查。", " rows to check.")}</p>
         {reasons}

@@ -10,6 +10,7 @@ mod conversation;
 mod desk;
 mod do_not_call;
 mod forgotten;
+mod import;
 mod jobs;
 mod keys;
 mod limits;

@@ -20,13 +20,35 @@ export default async ({ open, signIn, until, picture }) => {
 
   await page.getByRole("heading", { name: "春季提醒" }).waitFor();
   await page.getByText("number,amount").waitFor();
-  const upload = async (text, way) => {
+  const preview = page.getByRole("region", { name: "导入预览" });
+  const choose = (text) => {
     const list = { name: "list.csv", mimeType: "text/csv", buffer: Buffer.from(text) };
-    if (way) await page.getByLabel("这个文件").selectOption({ label: way });
-    await page.getByLabel("号码表（CSV）").setInputFiles(list);
-    await page.getByRole("button", { name: "上传" }).click();
+    return page.getByLabel("号码表", { exact: true }).setInputFiles(list);
   };
-  await upload(LIST.replaceAll("138001", "139001"));
+  const upload = async (text, way) => {
+    if (way) await page.getByLabel("这个文件").selectOption({ label: way });
+    await choose(text);
+    await preview.waitFor();
+    await page.getByRole("button", { name: "上传" }).click();
+    await preview.waitFor({ state: "detached" });
+  };
+
+  await choose("1".repeat(16 * 1024 * 1024 + 1));
+  await page.getByText("文件超过 16 MiB").waitFor();
+  await choose('姓名,手机号码,Amount\r\n甲,137-0013-8000,"¥1,234.50"\r\n乙,1.38E+10,8\r\n');
+  const shown = ["姓名 → 忽略", "手机号码 → 号码", "Amount → 播放内容", "13700138000", "一千二百三十四元五角", "scientific notation"];
+  for (const text of shown) await preview.getByText(text).waitFor();
+  await picture(page, "campaign-import");
+  // The upload is held back until its progress bar has been seen.
+  const bar = page.getByRole("progressbar", { name: "正在导入" });
+  const seen = bar.waitFor();
+  await page.route("**/numbers", (route) => seen.then(() => route.fallback()), { times: 1 });
+  await page.getByRole("button", { name: "上传" }).click();
+  await seen;
+  await preview.waitFor({ state: "detached" });
+  await page.getByText("前 200 个号码").waitFor();
+
+  await upload(LIST.replaceAll("138001", "139001"), "替换现有的号码表");
   await page.getByText("13900100013").waitFor();
   // A corrected list is tried anew, though it has as many numbers.
   await upload(LIST, "替换现有的号码表");

@@ -3,11 +3,13 @@
 use leptos::prelude::*;
 
 use crate::api::operations::{
-    add_campaign_numbers, download_campaign_rejected, upload_campaign_numbers,
+    add_campaign_numbers, download_campaign_rejected, get_campaign, preview_campaign_numbers,
+    upload_campaign_numbers,
 };
 use crate::api::types::Campaign;
 use crate::lang::t;
-use crate::part::{Load, Tone, Values, Work, badge, choice, download, file, form, toast};
+use crate::page::import::Import;
+use crate::part::{Load, Tone, Values, Work, badge, choice, download, file, form, load, toast};
 
 /// `listed` is one more with every list: a corrected one may have as many numbers as the one before, and
 /// whoever shows them needs another look all the same.
@@ -38,10 +40,29 @@ pub fn view(id: String, campaign: Load<Campaign>, listed: RwSignal<u32>) -> AnyV
         let all: Vec<String> = std::iter::once("number".to_owned()).chain(named).collect();
         all.join(",")
     };
+    let (import, previewed, watched) = (Import::new(), id.clone(), id.clone());
+    let field = file("file", t("号码表", "List of numbers"))
+        .hint(t(
+            "支持 CSV、文本和 Excel（.xlsx），最大 16 MiB。",
+            "CSV, text or Excel (.xlsx), up to 16 MiB.",
+        ))
+        .required()
+        .view(Some(work));
+    let field = import
+        .view(field, t("播报效果", "Spoken as"), move || preview_campaign_numbers(&previewed));
+    // Polled apart from the page, which would be redrawn when the state becomes `loading`.
+    let progress = move || {
+        work.is_busy().then(|| {
+            let id = watched.clone();
+            let now = load(move || get_campaign(&id)).every(1);
+            import.progress(move || now.get()?.stored_numbers)
+        })
+    };
     let fields = view! {
-        <p class="soft">{t("CSV 文件，第一行是列名：", "A CSV file; its first row names the columns: ")}<code>{columns}</code></p>
-        {file("file", t("号码表（CSV）", "List of numbers (CSV)")).required().view(Some(work))}
+        <p class="soft">{t("文件需要这些列：", "The file needs these columns: ")}<code>{columns}</code></p>
+        {field}
         {ways(campaign, work)}
+        {progress}
     };
     let send = move |values: Values| {
         let Some(chosen) = values.file("file") else { return };
@@ -51,6 +72,7 @@ pub fn view(id: String, campaign: Load<Campaign>, listed: RwSignal<u32>) -> AnyV
         };
         work.run(request.body(&chosen.into(), "text/csv").send(), move |list| {
             toast(&format!("{}{}", list.added, t(" 个新号码", " new numbers")));
+            import.clear();
             listed.update(|lists| *lists += 1);
             campaign.again();
         });
