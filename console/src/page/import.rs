@@ -65,6 +65,7 @@ impl Import {
     pub fn clear(self) {
         if let Some(Some(input)) = self.input.try_update(Option::take) {
             input.set_value("");
+            input.set_custom_validity("");
         }
     }
 
