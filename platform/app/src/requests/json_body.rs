@@ -31,7 +31,7 @@ pub fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, AppError> {
 /// Valid JSON with its long integers, such as order numbers, turned into strings: as numbers they
 /// would be rounded. None if it has no such integer.
 pub(super) fn quote_long_integers(json: &[u8]) -> Option<Vec<u8>> {
-    let (mut quoted, mut copied, mut at, mut in_string) = (Vec::new(), 0, 0, false);
+    let (mut quoted, mut copied, mut at, mut in_string) = (Vec::new(), 0_usize, 0_usize, false);
     while let Some(byte) = json.get(at) {
         let start = at;
         at += 1;

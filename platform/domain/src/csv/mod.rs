@@ -182,10 +182,12 @@ mod tests {
 
     #[test]
     fn a_stray_quote_costs_only_its_own_line() {
-        let cases: [(&str, &[Result<u32, u32>]); 4] = [
+        let cases: [(&str, &[Result<u32, u32>]); 6] = [
             ("a\n\"x\n\"y,1\nb", &[Ok(1), Err(2), Err(3), Ok(4)]),
             ("1,\"a\r\n2,b\r\n3,\"c\"\r\n4,d", &[Err(1), Ok(2), Ok(3), Ok(4)]),
             ("13800100001,\"\n13800100002,\"\n13800100003,a", &[Err(1), Err(2), Ok(3)]),
+            ("1380010000,\"\n13800100002,\"", &[Err(1), Err(2)]),
+            ("13800100001,\"1,000\",\"\n13800100002,8,\"", &[Err(1), Err(2)]),
             ("13800100001,\"two\nlines\"\n13800100003,a", &[Ok(1), Ok(3)]),
         ];
         for (file, expected) in cases {

@@ -13,6 +13,8 @@ const LINE_ENDS: [char; 2] = ['\r', '\n'];
 const DELIMITERS: [char; 4] = [',', '\t', ';', '|'];
 /// How many lines are searched for the delimiter.
 const SAMPLE_LINES: usize = 50;
+/// More digits than a date has.
+const MIN_NUMBER_DIGITS: usize = 9;
 /// The most fields of a record in [`Records::lenient`]: a whole batch on one line fits.
 const MAX_LENIENT_FIELDS: usize = 200_000;
 
@@ -103,19 +105,23 @@ impl<'a> Records<'a> {
                 return Err(CsvProblem::LongField);
             }
         }
-        if self.holds_several_rows(raw) { Err(CsvProblem::OpenQuote) } else { Ok(()) }
+        if self.holds_several_rows(raw, fields.len()) { Err(CsvProblem::OpenQuote) } else { Ok(()) }
     }
 
     /// Two stray quotes, such as ditto marks, make valid CSV. They show in a later line that has as
-    /// many cells as the first, and a phone number in the same one.
-    fn holds_several_rows(&self, raw: &str) -> bool {
+    /// many cells as the first line or the record, and a phone number, valid or not, in the same one.
+    fn holds_several_rows(&self, raw: &str, fields: usize) -> bool {
         let Some((first, others)) = raw.split_once(LINE_ENDS) else { return false };
-        let shape = |line: &str| {
-            let column = line.split(self.delimiter).position(is_number)?;
-            Some((column, line.matches(self.delimiter).count()))
+        let resembles_number = |cell: &str| {
+            let digits = cell.bytes().filter(u8::is_ascii_digit).count();
+            is_number(cell) || (digits >= MIN_NUMBER_DIGITS && !cell.contains(char::is_alphabetic))
         };
-        let first = shape(first);
-        first.is_some() && others.split(LINE_ENDS).any(|line| shape(line) == first)
+        let numbers: Vec<bool> = first.split(self.delimiter).map(resembles_number).collect();
+        others.split(LINE_ENDS).any(|line| {
+            let cells = || line.split(self.delimiter);
+            [numbers.len(), fields].contains(&cells().count())
+                && cells().zip(&numbers).any(|(cell, above)| *above && resembles_number(cell))
+        })
     }
 }
 
