@@ -29,7 +29,11 @@ async fn start(fields: Value) -> (TalkWorld, Gateway) {
     let trunk = merged(json!({ "uri": format!("sip:{}", gateway.address()), "probe_s": 0 }), &fields);
     let speech = serde_yaml::from_str::<Value>(include_str!("../../../deploy/yunling.yaml")).unwrap();
     let settings = json!({ "speech": speech["speech"], "calls": { "mobile_areas": { "139100099": "021" } } });
+    let steps = json!({ "start": { "hang_up": { "say": centre::say(NOTICE) } } });
     let world = TalkWorld::start(settings, |document| {
+        let account = &mut document["accounts"][0];
+        account["flows"] = json!([centre::flow(steps.clone())]);
+        account["inbound_numbers"] = json!([centre::hotline(json!({ "to": { "flow": "main" } }))]);
         document["trunks"][0] = merged(document["trunks"][0].take(), &trunk);
     });
     (Box::pin(world).await, gateway)
@@ -123,6 +127,25 @@ async fn an_ims_line_registers_calls_and_is_called_in_its_domain() {
     assert_eq!(invite.header("P-Asserted-Identity"), "<sip:01080001001@ims.invalid;user=phone>");
     gateway.respond(&invite, 200, &format!("Contact: <{called}>\r\n{SDP}"), sdp(ear.port(), 1)).await;
     confirm(world, gateway, &ear, &notice).await;
+
+    // The hotline is only in To, the body is multipart, and the Contact leads nowhere.
+    let (ear, address) = (Earpiece::start(CALLER_HZ).await, gateway.address());
+    let request = |method: &str, to: &str, body: &str| {
+        format!(
+            "{method} sip:line7@{} SIP/2.0\r\nVia: SIP/2.0/UDP {address};branch=z9hG4bK{method}\r\n\
+             From: <tel:+86{CALLEE}>;tag=gateway\r\nTo: {to}\r\nCall-ID: inbound\r\nCSeq: 1 {method}\r\n\
+             Contact: <sip:127.0.0.99:9>\r\nContent-Type: multipart/mixed;boundary=b\r\n\r\n{body}",
+            world.node.sip()
+        )
+    };
+    let body = format!("--b\r\n{SDP}\r\n{}\r\n--b--\r\n", sdp(ear.port(), 1));
+    gateway.send(request("INVITE", &format!("<sip:{HOTLINE}@ims.invalid>"), &body), world.node.sip()).await;
+    let answer = gateway.receive("SIP/2.0 200").await;
+    gateway.send(request("ACK", answer.header("To"), ""), world.node.sip()).await;
+    ear.has_heard(NOTICE.hz).await;
+    gateway.confirm("BYE").await;
+    let record = centre::conversation(world, "from", CALLEE).await.record().await;
+    assert_has(&record, json!({ "callType": "inbound", "byeType": "2" }));
 }
 
 #[tokio::test]

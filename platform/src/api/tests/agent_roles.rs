@@ -24,7 +24,7 @@ async fn roles_limit_actions_and_a_forced_sign_out_is_audited() {
     apply(&world.app, &Operator::proven("test"), &[file], Options::default()).await.unwrap();
     let (agent, admin) =
         (world.bearer("agent@example.com").await, world.bearer("admin@example.com").await);
-    let (id, secret) = world.key(&["calls:write"]).await;
+    let (id, secret) = world.key(&["calls:dial"]).await;
     let (key, owner) = (basic(&id, &secret), basic(ACCOUNT, TOKEN));
     for (who, number, action, status) in [
         (&agent, "2001", "login", StatusCode::OK),
