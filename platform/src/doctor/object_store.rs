@@ -43,8 +43,8 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
                 "bucket {bucket} refused to delete a version of {key}: {cause}"
             ),
             both!(
-                "授予 s3:DeleteObjectVersion；启用对象锁定时，录音在保留期结束后才会删除",
-                "allow s3:DeleteObjectVersion; with Object Lock, recordings are deleted only after its retention period"
+                "授予 s3:DeleteObjectVersion，或添加清理历史版本的生命周期规则",
+                "allow s3:DeleteObjectVersion, or add a lifecycle rule that expires noncurrent versions"
             ),
         ),
         Err(error) => report.fail(
@@ -87,7 +87,7 @@ mod tests {
             ("mistyped", "nothing", Verdict::Fail, "NoSuchBucket", 0),
             ("calls", "X-Amz-Signature", Verdict::Fail, "PUT: 403", 0),
             ("calls", "versions", Verdict::Warn, "versioned", 2),
-            ("calls", "versionId", Verdict::Warn, "AccessDenied", 1),
+            ("calls", "versionId", Verdict::Warn, "AccessDenied", 2),
         ] {
             let (endpoint, state) = serve().await;
             state.lock().is_versioned = true;

@@ -16,7 +16,7 @@ pub(crate) enum Deletion {
     Complete,
     /// A delete marker hides the object, but its versions cannot be listed and remain.
     Hidden,
-    /// The store refused to delete a version, with this error.
+    /// A delete marker hides the object, but the store refused to delete a version, with this error.
     Retained(String),
 }
 
@@ -29,7 +29,6 @@ struct Versions {
 
 impl S3 {
     pub(crate) async fn delete_object(&self, key: &str) -> Result<Deletion, ObjectError> {
-        // Listing first leaves no delete marker when a version turns out to be locked.
         if let Some(versions) = self.versions(key).await?
             && versions.ids.iter().any(|id| id != UNVERSIONED)
         {
@@ -80,6 +79,8 @@ impl S3 {
                 Ok(_) => {}
                 Err(failure) if failure.is_missing_object() => {}
                 Err(failure) if failure.is_refusal() => {
+                    // A delete marker hides the object, and lets a lifecycle rule expire it.
+                    self.send(self.request(Method::Delete, key)).await?;
                     return Ok(Deletion::Retained(failure.to_string()));
                 }
                 Err(failure) => return Err(failure.into()),

@@ -107,9 +107,14 @@ impl Objects for S3 {
                     );
                     Ok(())
                 }
-                Deletion::Retained(cause) => Err(ObjectError::Unavailable(format!(
-                    "a stored version cannot be deleted (check s3:DeleteObjectVersion and Object Lock): {cause}"
-                ))),
+                Deletion::Retained(cause) => {
+                    tracing::warn!(
+                        key,
+                        cause,
+                        "a deleted file remains as an old version: allow s3:DeleteObjectVersion, or add a lifecycle rule that expires noncurrent versions"
+                    );
+                    Ok(())
+                }
             }
         })
     }

@@ -85,14 +85,14 @@ async fn every_version_is_deleted_and_other_objects_stay() {
 }
 
 #[tokio::test]
-async fn a_locked_version_is_not_reported_as_deleted() {
+async fn a_locked_version_is_hidden_and_reported_as_retained() {
     let (endpoint, state) = serve().await;
     let s3 = store(&endpoint, "calls", KEY);
     state.lock().is_versioned = true;
     state.lock().denied = vec!["versionId"];
     s3.put_bytes("a.wav", vec![7]).await.unwrap();
-    assert_unavailable(s3.delete("a.wav").await, "Object Lock");
-    assert_eq!(all(s3.get("a.wav", None).await).await, [7_u8]);
+    assert!(matches!(s3.delete_object("a.wav").await, Ok(Deletion::Retained(_))));
+    assert!(matches!(s3.get("a.wav", None).await, Err(ObjectError::NotFound)));
 }
 
 #[tokio::test]

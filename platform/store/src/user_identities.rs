@@ -29,11 +29,11 @@ pub enum Binding {
     Created,
     /// The user was already bound to this subject.
     Matches,
-    /// The user is bound to another subject. Nothing changed.
+    /// The address has another subject, or the subject another address. Nothing changed.
     Differs,
 }
 
-/// Binds a user to a subject, unless the user already has one at this provider.
+/// Binds a user to a subject. At one provider, addresses and subjects match one to one.
 ///
 /// # Errors
 /// Those of a write.
@@ -41,6 +41,19 @@ pub async fn bind(
     tx: &impl ConnectionTrait,
     identity: &UserIdentity,
 ) -> Result<Binding, StoreError> {
+    // Otherwise a person whose address changes at the provider would become another user.
+    let others = "SELECT email FROM user_identity \
+                  WHERE issuer = ? AND client_id = ? AND (subject = ?) <> (email = ?)";
+    let key = values![
+        identity.issuer.as_str(),
+        identity.client_id.as_str(),
+        identity.subject.as_str(),
+        identity.email.as_str(),
+    ];
+    let conflicts: Vec<(String,)> = backend::query(tx, others, key).await?;
+    if !conflicts.is_empty() {
+        return Ok(Binding::Differs);
+    }
     let row = values![
         identity.account.as_str(),
         identity.email.as_str(),

@@ -26,6 +26,8 @@ const WEBRTC_SILENCE: Duration = Duration::from_secs(30);
 
 /// A shorter call is not flagged for missing media.
 const MEDIA_EXPECTED_AFTER: Duration = Duration::from_secs(1);
+/// Packets of early media that may still arrive after the answer.
+const EARLY_STRAGGLERS: u64 = 10;
 
 /// From the first description on.
 pub(super) struct Flow {
@@ -178,7 +180,8 @@ impl Flow {
         let reception = self.hearing.reception();
         let peer = self.reports.peer();
         let no_media = self.answered.is_some_and(|(at, before)| {
-            at.elapsed() >= MEDIA_EXPECTED_AFTER && reception.received() == before
+            let in_flight = if before > 0 { EARLY_STRAGGLERS } else { 0 };
+            at.elapsed() >= MEDIA_EXPECTED_AFTER && reception.received() <= before + in_flight
         });
         MediaFigures {
             no_media,

@@ -24,6 +24,8 @@ const STRAY_RTCP: std::ops::RangeInclusive<u8> = 72..=76;
 
 /// Early media has stopped after this long without a packet.
 const EARLY_SILENCE: Duration = Duration::from_millis(800);
+/// The same after comfort noise: longer than the gap between two rings.
+const EARLY_PAUSE: Duration = Duration::from_secs(5);
 
 /// The receiving side of a connected leg.
 pub(super) struct Hearing {
@@ -48,7 +50,7 @@ enum Early {
     /// With the time of the last packet.
     Flowing(Instant),
     /// The peer has announced a pause with comfort noise, as between two rings.
-    Paused,
+    Paused(Instant),
 }
 
 /// What a payload type means here.
@@ -180,8 +182,8 @@ impl Hearing {
                 }
             }
             Payload::Silent | Payload::Unknown => {
-                if payload == Payload::Silent && self.early != Early::Absent {
-                    self.early = Early::Paused;
+                if let (Payload::Silent, Early::Flowing(at)) = (payload, self.early) {
+                    self.early = Early::Paused(at);
                 }
                 heard.keep(&packet, What::Other, datagram.arrived);
             }
@@ -190,7 +192,11 @@ impl Hearing {
 
     /// Whether early media has just stopped.
     pub(super) fn has_early_audio_stopped(&mut self, now: Instant) -> bool {
-        let has_stopped = matches!(self.early, Early::Flowing(at) if now >= at + EARLY_SILENCE);
+        let has_stopped = match self.early {
+            Early::Flowing(at) => now >= at + EARLY_SILENCE,
+            Early::Paused(at) => now >= at + EARLY_PAUSE,
+            Early::Absent => false,
+        };
         if has_stopped {
             self.early = Early::Absent;
         }

@@ -42,6 +42,11 @@ const MOST: u16 = 480;
 /// speak.
 const AHEAD: Duration = Duration::from_millis(100);
 
+/// Every detector recognises a tone of 50 ms.
+const ENOUGH: u16 = 400;
+/// A longer delay empties the receiver's jitter buffer.
+const GAP: Duration = Duration::from_millis(100);
+
 /// The key whose tone is under way.
 #[derive(Debug, Default)]
 pub(super) struct KeyTone {
@@ -85,6 +90,10 @@ impl KeyTone {
             Some(key) if (key.code, key.timestamp) == (code, timestamp) => key.made,
             _ => 0,
         };
+        // After a gap, the rest of a tone that was long enough would be heard as a second key.
+        if made >= ENOUGH && self.over_at.is_some_and(|over_at| now > over_at + GAP) {
+            return None;
+        }
         let begin = self.over_at.filter(|over_at| *over_at > now).unwrap_or(now);
         if duration <= made || begin > now + AHEAD {
             return None;
@@ -110,6 +119,17 @@ impl KeyTone {
 mod tests {
     use super::super::goertzel::KeyDetector;
     use super::*;
+
+    #[test]
+    fn a_tone_is_not_resumed_after_a_gap() {
+        for (delay_ms, is_resumed) in [(80, true), (260, false)] {
+            let (mut tone, mut frame, now) = (KeyTone::default(), [0; 480], Instant::now());
+            assert!(tone.extend(1, &[1, 0, 1, 224], Codec::Pcma, &mut frame, now).is_some());
+            let later = now + Duration::from_millis(delay_ms);
+            let rest = tone.extend(1, &[1, 0, 2, 128], Codec::Pcma, &mut frame, later);
+            assert_eq!(rest.is_some(), is_resumed, "{delay_ms} ms");
+        }
+    }
 
     fn event(code: u8, duration: u16) -> [u8; 4] {
         let [high, low] = duration.to_be_bytes();

@@ -1,7 +1,5 @@
 //! A dialog, early or confirmed (RFC 3261 §12): its state, and the requests that we send within it.
 
-use std::net::IpAddr;
-
 use bytes::Bytes;
 use yunling_switch_contract::DialogState;
 
@@ -111,7 +109,6 @@ impl Dialog {
     pub(crate) fn hop(&self) -> Hop {
         let next = UriParts::parse(self.next_hop()).map(|uri| uri.host);
         if next.zip(self.domain.as_deref()).is_some_and(|(host, domain)| host.eq_ignore_ascii_case(domain))
-            || next.and_then(|host| host.parse().ok()).is_some_and(|ip| self.is_behind_nat(ip))
         {
             return Hop::Known(self.trunk);
         }
@@ -120,12 +117,6 @@ impl Dialog {
             usual: self.local.transport,
             otherwise: self.trunk,
         }
-    }
-
-    /// A private address means nothing to us if the trunk itself is public.
-    fn is_behind_nat(&self, next_hop: IpAddr) -> bool {
-        let is_private = |ip: IpAddr| matches!(ip.to_canonical(), IpAddr::V4(ip) if ip.is_private());
-        is_private(next_hop) && !is_private(self.trunk.address.ip())
     }
 
     fn next_hop(&self) -> &str {

@@ -75,7 +75,7 @@ pub enum RosterError {
     Head(#[from] CsvError),
     /// No column is one of numbers.
     #[error(
-        "no column of numbers: expected one called number, phone, mobile, 号码, 电话 or 手机号, or a file with only one number on each line"
+        "no column of numbers: expected one called number, phone, mobile, 号码, 电话 or 手机号, or a file with only one number on each line; if several columns hold phone numbers, call the one to dial 号码"
     )]
     NoNumbers,
     /// A column's name is there twice.
@@ -171,7 +171,7 @@ impl Columns {
     ) -> Vec<SplitAmount<'a>> {
         let amounts = contents.amount_places();
         let used: Vec<usize> =
-            (0..self.count).filter(|column| self.role(*column) != ColumnRole::Ignored).collect();
+            (0..self.count).filter(|column| !matches!(self.role(*column), ColumnRole::Ignored | ColumnRole::Userdata)).collect();
         let places = self.places.iter().filter(|(place, _)| amounts.contains(place.as_str()));
         places.map(|(_, column)| SplitAmount::new(text, &head.fields, *column, &used)).collect()
     }
@@ -482,6 +482,7 @@ mod tests {
         let cases = [
             ("", RosterError::Empty),
             ("name,greeting,金额\n", RosterError::NoNumbers),
+            ("业务员电话,业主手机,greeting,金额\n", RosterError::NoNumbers),
             ("to,to,greeting,金额\n", RosterError::SameName("to".to_owned())),
             ("to,greeting\n", RosterError::NoColumn("金额".to_owned())),
             (long.as_str(), RosterError::TooLong { limit: 20 }),

@@ -63,7 +63,7 @@ impl<'a> SplitAmount<'a> {
         if name.is_empty() || (is_note_header(&name) && !self.is_next_used) {
             return false;
         }
-        if self.is_next_used || AMOUNT_WORDS.iter().any(|word| name.contains(word)) {
+        if self.is_next_used || AMOUNT_WORDS.iter().any(|word| name.ends_with(word)) {
             return true;
         }
         let next = self.next.get_or_init(|| self.read_next());

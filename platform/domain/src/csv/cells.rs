@@ -41,7 +41,9 @@ pub(crate) fn number_column(cells: &[impl AsRef<str>]) -> Option<usize> {
         // A lone cell that ends so is more likely a title.
         let is_title = names.iter().filter(|name| !name.is_empty()).count() < 2;
         let ends = |name: &String| HEADER_ENDINGS.iter().any(|ending| name.ends_with(ending));
-        among(&names).or_else(|| names.iter().position(ends).filter(|_| !is_title))
+        // Of several phone columns, the first may hold the staff's numbers.
+        let is_only = names.iter().filter(|name| ends(name)).count() == 1;
+        among(&names).or_else(|| names.iter().position(ends).filter(|_| is_only && !is_title))
     })
 }
 

@@ -115,7 +115,10 @@ fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
                 row.numbers.extend(scan.numbers);
                 label = label.or(Some(scan.text));
             }
-            Err(error) if is_numbers || scan.is_damaged => {
+            Err(error) if is_numbers || (scan.is_damaged && header.is_none()) => {
+                if !is_numbers && !row.numbers.is_empty() && row.note.is_empty() {
+                    (*cell).clone_into(&mut row.note);
+                }
                 let cause = about(&error.to_string());
                 // A placeholder such as 无 in a second number column is no problem.
                 let slot =
@@ -123,7 +126,7 @@ fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
                 slot.get_or_insert(cause);
             }
             _ => {
-                if !scan.numbers.is_empty() || scan.is_damaged {
+                if !scan.numbers.is_empty() {
                     let problem = "this number is outside the number columns and was not listed";
                     row.problem.get_or_insert(about(problem));
                 }
@@ -201,7 +204,8 @@ fn resembles_phone(text: &str) -> bool {
     let digits: String = text.chars().filter(char::is_ascii_digit).collect();
     let national = digits.strip_prefix("86").unwrap_or(&digits);
     // 17 and 18 digits are an identity card number.
-    national.starts_with(['0', '1']) && matches!(national.len(), 10..=16 | 19..)
+    (national.starts_with(['0', '1']) && matches!(national.len(), 10..=16 | 19..))
+        || Number::parse_dialable(&digits) == Err(NumberError::MissingZero)
 }
 
 #[cfg(test)]
@@ -228,7 +232,9 @@ mod tests {
             ("13800100001,2026-01-05 09:30", "13800100001", "2026-01-05 09:30", None),
             ("13800100001,家人13800100002", "13800100001", "家人13800100002", Some("13800100002")),
             ("经办人,手机号\n13800100002,13800100001", "13800100001", "", Some("13800100002")),
-            ("13800100001,1380010000", "13800100001", "", Some("1380010000")),
+            ("13800100001,1380010000", "13800100001", "1380010000", Some("1380010000")),
+            ("13800100001,75580001022", "13800100001", "75580001022", Some("75580001022")),
+            ("客户编号,手机号\n1000100001,13800100001", "13800100001", "", None),
             ("(+86)13800100001", "13800100001", "", None),
             ("138-0100-0021", "13801000021", "", None),
             ("03156223600-8", "", "", Some("extensions")),

@@ -241,13 +241,14 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
     super::resources::made(&world).await;
     super::resources::made_branch(&world).await;
     crate::calls::Hub::without_calls(&world.app);
-    let post = async |path: &str, body: Value| {
-        let got = world.ask(Method::POST, path, &basic(ACCOUNT, TOKEN), body).await;
+    let send = async |method: Method, path: &str, body: Value| {
+        let got = world.ask(method, path, &basic(ACCOUNT, TOKEN), body).await;
         assert!(got.status.is_success(), "{}", got.text);
         got
     };
-    post("/api/v1/agents", json!({ "number": "2001", "user": AGENT })).await;
-    let queue_call = post(
+    send(Method::PUT, "/api/v1/agents/2001", json!({ "number": "2001", "user": AGENT })).await;
+    let queue_call = send(
+        Method::POST,
         "/api/v1/queue-calls",
         json!({ "appSid": APPID, "queue": "support", "to": "13900100002" }),
     )

@@ -185,7 +185,9 @@ async fn a_provider_says_who_somebody_is() {
     let invited = json!({ "email": "li@example.com", "role": "agent" });
     let admin = world.bearer(OWNER).await;
     world.ask(Method::POST, "/api/v1/invitations", &admin, invited).await;
-    let li = json!({ "email": "li@example.com" });
+    let renamed = outcome(&world, &said, json!({ "email": "li@example.com" })).await;
+    assert_eq!(renamed, REFUSED, "this subject is the owner");
+    let li = json!({ "email": "li@example.com", "sub": "2" });
     let got = sign_in(&world, &said, li.clone()).await;
     assert_eq!(who(&world, &got).await, "li@example.com", "an invitation is enough");
     assert_eq!(who(&world, &sign_in(&world, &said, li).await).await, "li@example.com");

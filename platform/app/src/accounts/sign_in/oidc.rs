@@ -204,7 +204,7 @@ pub async fn finish(
     };
     if bind(app, claimed).await? == Binding::Differs {
         return Err(refused(&format!(
-            "{email} is bound to another subject at this provider; a password reset removes the binding"
+            "{email} is bound to another subject at this provider, or this subject to another address; a password reset removes the binding"
         )));
     }
     open(app, &user, client, "provider").await
