@@ -62,8 +62,8 @@ async fn kills_among_two_hundred_notices_lose_nothing_and_call_nobody_twice() {
             crashes.top_up();
         }
         if kill == 0 {
-            // The later ones may come before anybody has been dialled.
-            crashes.wait_until_up(RUNNING / 10).await;
+            // The later kills may come before any answer.
+            crashes.wait_until_answered(RUNNING / 3).await;
         }
         let below = if in_recovery { Duration::from_secs(2) } else { Duration::from_secs(6) };
         crashes.kill_within(below).await;
@@ -124,15 +124,15 @@ impl Crashes {
         phones(&self.world.carrier().events())
     }
 
-    /// Waits until so many calls are up.
-    async fn wait_until_up(&self, count: usize) {
-        let name = format!("{count} calls up");
+    /// Waits until so many calls have been answered.
+    async fn wait_until_answered(&self, count: usize) {
+        let name = format!("{count} answered calls");
         self.world
             .carrier()
             .wait_until(&name, PATIENCE, |events| {
                 let phones = phones(events);
-                let up = phones.iter().filter(|phone| phone.ended_by.is_none()).count();
-                (up >= count).then_some(())
+                let answered = phones.iter().filter(|phone| phone.answered_us.is_some()).count();
+                (answered >= count).then_some(())
             })
             .await;
     }

@@ -178,3 +178,15 @@ async fn a_socket_is_limited_to_its_phone_and_to_encrypted_media() {
     page.confirm("BYE");
     rig.until("Ended NoCommonMedia").await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_ice_candidate_has_the_configured_address() {
+    let mut config = super::rig::config();
+    config.phones.webrtc_address = Some([127, 0, 0, 9].into());
+    let rig = Rig::with(config).await;
+    let mut page = open(&rig, "page");
+    dial(&rig, Some("page"));
+    let invite = page.recv("INVITE");
+    let candidate = invite.lines().find(|line| line.starts_with("a=candidate:")).unwrap();
+    assert!(candidate.contains(" 127.0.0.9 "), "{candidate}");
+}
