@@ -73,3 +73,14 @@ def bad_data_gives_no_success(ctx: CheckContext, response: Response, case: Case)
     told = copy.copy(response)
     told.status_code = 200 if code.strip("0") == "" else 400
     return negative_data_rejection(ctx, told, case)
+
+
+@schemathesis.hook
+def before_load_schema(context, raw_schema):
+    """poem-openapi describes an event stream as an array of its data. Schemathesis checks each event."""
+    for methods in raw_schema["paths"].values():
+        for operation in methods.values():
+            stream = operation["responses"].get("200", {}).get("content", {}).get("text/event-stream")
+            if stream and "items" in stream["schema"]:
+                data = {"type": "string", "contentMediaType": "application/json", "contentSchema": stream["schema"]["items"]}
+                stream["schema"] = {"type": "object", "properties": {"data": data}}

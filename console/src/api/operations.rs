@@ -383,6 +383,11 @@ pub fn download_campaign_numbers(campaign_id: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/campaigns/{}/numbers.csv", part(campaign_id)))
 }
 
+/// Preview a campaign's list
+pub fn preview_campaign_numbers(campaign_id: &str) -> Request<ListPreview> {
+    Request::new("POST", format!("/api/v1/campaigns/{}/numbers/preview", part(campaign_id)))
+}
+
 /// Pause a campaign
 pub fn pause_campaign(campaign_id: &str) -> Request<Campaign> {
     Request::new("POST", format!("/api/v1/campaigns/{}/pause", part(campaign_id)))
@@ -506,6 +511,11 @@ pub fn list_do_not_call() -> Request<DoNotCallPage> {
 /// Add a number not to be called
 pub fn add_do_not_call(body: &NewDoNotCall) -> Request<AddedDoNotCall> {
     Request::new("POST", "/api/v1/do-not-call".to_owned()).json(body)
+}
+
+/// Preview a do-not-call file
+pub fn preview_do_not_call() -> Request<ListPreview> {
+    Request::new("POST", "/api/v1/do-not-call/preview".to_owned())
 }
 
 /// Upload numbers not to be called

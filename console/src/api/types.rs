@@ -703,7 +703,8 @@ pub struct BatchNoticeRequest {
     /// How often the contents are played unasked.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub times: Option<String>,
-    /// The numbers to call, between ASCII commas, at most 100,000; each as `to` of a voice notice.
+    /// The numbers to call, at most 100,000, separated by commas (ASCII or full-width), `、`, semicolons
+    /// or line ends; each as `to` of a voice notice.
     /// Spaces around them are passed over, duplicates are dropped. An entry that is no number gets a
     /// result callback of its own.
     pub to: String,
@@ -938,6 +939,9 @@ pub struct CallDetailLeg {
     pub from: String,
     #[serde(rename = "hangupReason")]
     pub hangup_reason: String,
+    /// `1` if the call was answered but no media arrived from this party; otherwise left out.
+    #[serde(rename = "noMedia", skip_serializing_if = "Option::is_none")]
+    pub no_media: Option<String>,
     /// The queue that it came through; notices, captchas and clicks come through none.
     pub queue: String,
     #[serde(rename = "ringTime")]
@@ -1328,6 +1332,12 @@ pub struct Campaign {
     /// As it was asked for, with what was left out.
     pub definition: NewCampaign,
     pub progress: CampaignSummary,
+    /// While the state is `loading`: how many numbers of the incoming list are stored so far.
+    #[serde(rename = "storedNumbers", skip_serializing_if = "Option::is_none")]
+    pub stored_numbers: Option<u32>,
+    /// After a create or update: the unknown fields that were ignored, at most 50.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// What callees see.
@@ -1641,6 +1651,9 @@ pub struct CdrExport {
     pub conditions: serde_json::Value,
     #[serde(rename = "createdAt")]
     pub created_at: String,
+    /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
+    #[serde(rename = "dateCells", skip_serializing_if = "Option::is_none")]
+    pub date_cells: Option<bool>,
     /// When the file is deleted.
     #[serde(rename = "expiresAt", skip_serializing_if = "Option::is_none")]
     pub expires_at: Option<String>,
@@ -1706,6 +1719,9 @@ pub struct CdrExportOrder {
     /// The same as those of the list; absent: every record.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub conditions: Option<CdrConditions>,
+    /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
+    #[serde(rename = "dateCells", skip_serializing_if = "Option::is_none")]
+    pub date_cells: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub format: Option<CdrFileFormat>,
     /// An application's `appSid`: its `cdr_url` gets the signed callback `cdr.export` when the file is
@@ -1738,6 +1754,9 @@ pub struct CdrExportSchedule {
     pub created_at: String,
     /// Minute, hour, day of the month, month, day of the week.
     pub cron: String,
+    /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
+    #[serde(rename = "dateCells", skip_serializing_if = "Option::is_none")]
+    pub date_cells: Option<bool>,
     pub format: CdrExportFormat,
     pub id: String,
     /// The end of what the next export covers.
@@ -1761,6 +1780,9 @@ pub struct CdrExportScheduleOrder {
     /// Minute, hour, day of the month, month, day of the week: `0 2 * * *` is two o'clock each night.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cron: Option<String>,
+    /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
+    #[serde(rename = "dateCells", skip_serializing_if = "Option::is_none")]
+    pub date_cells: Option<bool>,
     /// `push` needs the scope `deliveries:resend` besides.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub format: Option<CdrExportFormat>,
@@ -2524,7 +2546,7 @@ pub struct FlowDocument {
 #[serde(default)]
 pub struct FlowDraft {
     /// A `FlowDocument`, which may be invalid.
-    pub document: serde_json::Value,
+    pub document: std::collections::BTreeMap<String, serde_json::Value>,
 }
 
 /// An event of a simulated call.
@@ -2972,6 +2994,24 @@ pub struct LinkToken {
     pub token: String,
 }
 
+/// A file as an import would read it. Numbers that are already on the list count as `numbers`.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ListPreview {
+    /// The detected columns. Empty for a do-not-call file without a header.
+    pub columns: Vec<PreviewColumn>,
+    /// Numbers that the file repeats.
+    pub duplicates: u64,
+    /// Distinct valid numbers.
+    pub numbers: u64,
+    /// The first 100 of them.
+    pub reasons: Vec<RejectedLine>,
+    /// Rejected rows.
+    pub rejected: u64,
+    /// The first 5 numbers.
+    pub rows: Vec<PreviewRow>,
+}
+
 /// A conversation that is under way.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -3096,7 +3136,7 @@ pub struct Media {
     /// The file's channels; they are mixed to one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub channels: Option<u32>,
-    /// What the file is: `WAV`, `MP3`, `Ogg Vorbis` or `FLAC`.
+    /// What the file is: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub format: Option<String>,
     /// How long it plays.
@@ -3374,6 +3414,10 @@ pub struct NewCampaign {
     pub lang: Option<String>,
     /// For people.
     pub name: String,
+    /// Follows the operator's national calendar: no calls on its holidays, and Monday's hours on its
+    /// make-up workdays if `windows` cover Monday to Friday.
+    #[serde(rename = "nationalCalendar", skip_serializing_if = "Option::is_none")]
+    pub national_calendar: Option<bool>,
     /// Connects customers who answer to this queue, dialling one customer per free agent. `contents` is
     /// then an optional greeting, played once.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -3384,6 +3428,10 @@ pub struct NewCampaign {
     /// When a number is called again; at most one for each kind of call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retries: Option<Vec<CampaignRetry>>,
+    /// A `schedules` resource of the account. Calls are made only while it is open, including its
+    /// make-up workdays.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub schedule: Option<String>,
     /// Nobody is called before; RFC 3339.
     #[serde(rename = "startsAt", skip_serializing_if = "Option::is_none")]
     pub starts_at: Option<String>,
@@ -3571,6 +3619,10 @@ pub struct NoticeRequest {
     pub cdr_url: Option<String>,
     /// What is said, in order.
     pub contents: Vec<NoticeContent>,
+    /// Addition: an extension, sent as DTMF one second after the answer and before the contents. 1 to 32
+    /// of `0`-`9`, `*` and `#`; each comma adds a pause of one second.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub extension: Option<String>,
     /// The key by which the listener confirms. Wins over `repeatkey`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub finishkey: Option<String>,
@@ -3731,6 +3783,27 @@ impl PolicySource {
             Self::Nobody => "nobody",
         }
     }
+}
+
+/// A column of a file.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PreviewColumn {
+    /// Its header.
+    pub name: String,
+    /// `number`, `content`, `userdata`, `area`, `note` or `ignored`.
+    pub role: String,
+}
+
+/// A number of a file.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PreviewRow {
+    /// National form.
+    pub number: String,
+    /// For a campaign, each content as it is spoken, or its voice file's name. For the do-not-call list,
+    /// the note.
+    pub texts: Vec<String>,
 }
 
 /// RFC 9457.
@@ -4358,6 +4431,9 @@ pub struct ScheduleDocument {
     pub hours: Vec<OpenHoursDocument>,
     /// Its name.
     pub name: String,
+    /// Follows the operator's national calendar: closed on its holidays, and open with Monday's hours on its make-up workdays. `special_days` take precedence.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub national_calendar: Option<bool>,
     /// Dates on which the usual week does not hold. Of two that hold a date the first one counts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub special_days: Option<Vec<SpecialDaysDocument>>,
@@ -4905,15 +4981,24 @@ pub struct TrunkDocument {
     /// Further addresses or CIDR ranges that may send inbound calls, besides `uri`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub accept_from: Option<Vec<String>>,
+    /// The form of the caller ID, with the values of `number_format`. Default: `e164` if `number_format` is, otherwise `national`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub caller_format: Option<serde_json::Value>,
     /// Codecs to offer, best first; absent: pcma, pcmu.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub codecs: Option<Vec<String>>,
+    /// The SIP domain in the Request-URI, To and the registration, as IMS lines need it. It is never resolved: messages go to `uri`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub domain: Option<String>,
     /// Whether calls may take it; absent: yes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub enabled: Option<bool>,
-    /// The domain of From and of the identity header; absent: our own address.
+    /// The domain of From and of the identity header. Default: `domain`, otherwise our address.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from_domain: Option<String>,
+    /// The From user, in place of the caller ID. The identity header keeps the caller ID.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from_user: Option<String>,
     /// The area code (`010`) outside of which mobiles are dialled with a 0 in front.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub home_area: Option<String>,
@@ -4926,6 +5011,9 @@ pub struct TrunkDocument {
     /// New calls a second; absent: no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_cps: Option<i64>,
+    /// Addresses or CIDR ranges that may send media, besides those of the SDP and the trunk.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub media_from: Option<Vec<String>>,
     /// Its name, by which caller IDs refer to it.
     pub name: String,
     /// How it wants numbers; absent: plain national.
@@ -4946,17 +5034,26 @@ pub struct TrunkDocument {
     /// The user part of the address that is registered; absent: `username`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub register_user: Option<String>,
+    /// Follows media whose source changes without a re-INVITE, as behind NAT. Default: false.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub relatch: Option<bool>,
     /// Whether provisional responses are acknowledged (RFC 3262); absent: where the peer asks for it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reliable: Option<String>,
     /// Session timers (RFC 4028); absent: half an hour, refreshed as the peer likes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub session_timer: Option<serde_json::Value>,
+    /// SRTP with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub srtp: Option<String>,
     /// Whose certificates are believed; only for `transport=tls`. Absent: those that the system trusts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tls: Option<TlsDocument>,
     /// Where it is.
     pub uri: String,
+    /// Adds `;user=phone` to the Request-URI, To, From and the identity header. Default: false.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub user_phone: Option<bool>,
     /// The digest user that answers its challenges.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub username: Option<String>,

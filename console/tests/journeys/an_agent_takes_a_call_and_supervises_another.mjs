@@ -34,7 +34,7 @@ export default async ({ api, open, signIn, until, picture }) => {
   await bar.locator("#logout").click();
   await is("1001", "signed_off");
 
-  await page.evaluate(() => PhoneKit.on("supervise", ({ mode, state, coAgentNo }) => (window.supervision = `${mode} ${coAgentNo} ${state}`)));
+  await page.evaluate(() => window.PhoneKit.on("supervise", ({ mode, state, coAgentNo }) => (window.supervision = `${mode} ${coAgentNo} ${state}`)));
   for (const [name, mode] of [["监听", "monitor"], ["耳语", "whisper"], ["强插", "barge"]]) {
     await row("1002").getByRole("button", { name }).click();
     await until(mode, async () => (await page.evaluate(() => window.supervision)) === `${mode} 1002 connected`);

@@ -244,7 +244,7 @@ mod tests {
             sip_code: None,
             agent: None,
             queue: None,
- no_media: false,
+            no_media: false,
         }
     }
 

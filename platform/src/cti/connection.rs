@@ -289,7 +289,7 @@ impl Connection {
             "ping" => Ok(self.with_credentials(json!({}))),
             "attach" => {
                 let flag = |name| Params(&params).flag(name);
-self.hub.attach(agent, &self.page, flag("hasAudio")?, flag("isHidden")?);
+                self.hub.attach(agent, &self.page, flag("hasAudio")?, flag("isHidden")?);
                 Ok(json!({}))
             }
             _ => {

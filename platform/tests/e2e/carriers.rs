@@ -26,9 +26,12 @@ const CALLEE: &str = "13910001234";
 /// A node with the default silences, whose trunk has these fields and leads to a gateway.
 async fn start(fields: Value) -> (TalkWorld, Gateway) {
     let gateway = Gateway::bind().await;
-    let trunk = merged(json!({ "uri": format!("sip:{}", gateway.address()), "probe_s": 0 }), &fields);
-    let speech = serde_yaml::from_str::<Value>(include_str!("../../../deploy/yunling.yaml")).unwrap();
-    let settings = json!({ "speech": speech["speech"], "calls": { "mobile_areas": { "139100099": "021" } } });
+    let trunk =
+        merged(json!({ "uri": format!("sip:{}", gateway.address()), "probe_s": 0 }), &fields);
+    let speech =
+        serde_yaml::from_str::<Value>(include_str!("../../../deploy/yunling.yaml")).unwrap();
+    let settings =
+        json!({ "speech": speech["speech"], "calls": { "mobile_areas": { "139100099": "021" } } });
     let steps = json!({ "start": { "hang_up": { "say": centre::say(NOTICE) } } });
     let world = TalkWorld::start(settings, |document| {
         let account = &mut document["accounts"][0];
@@ -73,7 +76,8 @@ async fn send_tones(socket: &UdpSocket, invite: &Received, hz: &[f32], packets: 
     for sequence in 0..packets {
         ticks.tick().await;
         let start = u32::from(sequence) * 160;
-        let sample = |n: u32| hz.iter().map(|hz| (TAU * hz * n as f32 / 8e3).sin() * 6e3).sum::<f32>();
+        let sample =
+            |n: u32| hz.iter().map(|hz| (TAU * hz * n as f32 / 8e3).sin() * 6e3).sum::<f32>();
         let payload = (start..start + 160).map(|n| Law::Pcma.code(sample(n) as i16)).collect();
         let header = [&[0x80, 8][..], &sequence.to_be_bytes(), &start.to_be_bytes(), &[0, 0, 0, 7]];
         let packet = [header.concat(), payload].concat();
@@ -90,13 +94,21 @@ async fn media_socket() -> (UdpSocket, String) {
 #[tokio::test]
 async fn dialling_rules_apply_only_to_the_called_number() {
     for (trunk, caller, numbers) in [
-        (json!({ "number_format": { "prefix": "9901" } }), "01080001001", vec![(CALLEE, "990113910001234")]),
+        (
+            json!({ "number_format": { "prefix": "9901" } }),
+            "01080001001",
+            vec![(CALLEE, "990113910001234")],
+        ),
         (json!({ "number_format": "e164" }), "+861080001001", vec![(CALLEE, "+8613910001234")]),
         (
             json!({ "caller_format": "e164", "home_area": "010" }),
             "+861080001001",
             // Local, in Shanghai, and moved to Shanghai by the operator.
-            vec![(CALLEE, CALLEE), ("13916001234", "013916001234"), ("13910009934", "013910009934")],
+            vec![
+                (CALLEE, CALLEE),
+                ("13916001234", "013916001234"),
+                ("13910009934", "013910009934"),
+            ],
         ),
     ] {
         let (TalkWorld { world, .. }, gateway) = &start(trunk).await;
@@ -104,7 +116,11 @@ async fn dialling_rules_apply_only_to_the_called_number() {
             let invite = invite(world, gateway, to).await;
             assert_eq!(invite.uri(), format!("sip:{dialled}@{}", gateway.address()));
             for header in ["From", "P-Asserted-Identity"] {
-                assert!(invite.header(header).starts_with(&format!("<sip:{caller}@")), "{}", invite.text);
+                assert!(
+                    invite.header(header).starts_with(&format!("<sip:{caller}@")),
+                    "{}",
+                    invite.text
+                );
             }
         }
     }
@@ -116,8 +132,13 @@ async fn an_ims_line_registers_calls_and_is_called_in_its_domain() {
         "register": true, "register_user": "line7" });
     let (TalkWorld { world, .. }, gateway) = &start(trunk).await;
     let register = gateway.receive("REGISTER").await;
-    assert_eq!((register.uri(), register.header("To")), ("sip:ims.invalid", "<sip:line7@ims.invalid>"));
-    gateway.respond(&register, 200, &format!("Contact: {}\r\n", register.header("Contact")), "").await;
+    assert_eq!(
+        (register.uri(), register.header("To")),
+        ("sip:ims.invalid", "<sip:line7@ims.invalid>")
+    );
+    gateway
+        .respond(&register, 200, &format!("Contact: {}\r\n", register.header("Contact")), "")
+        .await;
 
     let (ear, notice) = (Earpiece::start(CALLEE_HZ).await, notice(world, CALLEE, json!({})).await);
     let invite = gateway.receive("INVITE").await;
@@ -125,7 +146,9 @@ async fn an_ims_line_registers_calls_and_is_called_in_its_domain() {
     assert_eq!((invite.uri(), invite.header("To")), (&*called, &*format!("<{called}>")));
     assert!(invite.header("From").starts_with("<sip:line7@ims.invalid;user=phone>;tag="));
     assert_eq!(invite.header("P-Asserted-Identity"), "<sip:01080001001@ims.invalid;user=phone>");
-    gateway.respond(&invite, 200, &format!("Contact: <{called}>\r\n{SDP}"), sdp(ear.port(), 1)).await;
+    gateway
+        .respond(&invite, 200, &format!("Contact: <{called}>\r\n{SDP}"), sdp(ear.port(), 1))
+        .await;
     confirm(world, gateway, &ear, &notice).await;
 
     // The hotline is only in To, the body is multipart, and the Contact leads nowhere.
@@ -139,7 +162,9 @@ async fn an_ims_line_registers_calls_and_is_called_in_its_domain() {
         )
     };
     let body = format!("--b\r\n{SDP}\r\n{}\r\n--b--\r\n", sdp(ear.port(), 1));
-    gateway.send(request("INVITE", &format!("<sip:{HOTLINE}@ims.invalid>"), &body), world.node.sip()).await;
+    gateway
+        .send(request("INVITE", &format!("<sip:{HOTLINE}@ims.invalid>"), &body), world.node.sip())
+        .await;
     let answer = gateway.receive("SIP/2.0 200").await;
     gateway.send(request("ACK", answer.header("To"), ""), world.node.sip()).await;
     ear.has_heard(NOTICE.hz).await;
@@ -224,7 +249,11 @@ async fn a_tone_is_a_key_although_telephone_event_was_agreed() {
     gateway.respond(&invite, 200, SDP, media).await;
     // Keys count from the start of the notice's last item.
     let mut packet = [0; 2_000];
-    while socket.recv(&mut packet).await.is_ok_and(|end| packet[12..end].iter().all(|code| *code == 0xD5)) {}
+    while socket
+        .recv(&mut packet)
+        .await
+        .is_ok_and(|end| packet[12..end].iter().all(|code| *code == 0xD5))
+    {}
     send_tones(&socket, &invite, &[697.0, 1209.0], 25).await;
     gateway.confirm("BYE").await;
     assert_has(&result(world, &notice).await, json!({ "result": "0", "inputkey": "1" }));
@@ -272,16 +301,19 @@ async fn a_call_that_a_proxy_routes_back_reaches_the_hotline() {
 
 #[tokio::test]
 async fn baresip_calls_and_is_called_with_srtp() {
-    let account = format!("<sip:{}@127.0.0.1>;regint=0;mediaenc=srtp-mand;answermode=auto", CUSTOMERS[0]);
+    let account =
+        format!("<sip:{}@127.0.0.1>;regint=0;mediaenc=srtp-mand;answermode=auto", CUSTOMERS[0]);
     let phone = Softphone::baresip(&account, CALLER_HZ).await;
-    let TalkWorld { world, .. } = &centre::start_with(json!({ "agents": [A.off_duty()] }), |document| {
-        let uri = format!("sip:127.0.0.1:{}", phone.port());
-        let trunk = json!({ "name": "secure", "uri": uri, "srtp": "required", "probe_s": 0 });
-        document["trunks"].as_array_mut().unwrap().push(trunk);
-        document["accounts"][0]["caller_ids"][1]["trunks"] = json!(["secure"]);
-    })
-    .await;
-    let notice = notice(world, CUSTOMERS[0], json!({ "from": crate::support::tenant::line(0) })).await;
+    let TalkWorld { world, .. } =
+        &centre::start_with(json!({ "agents": [A.off_duty()] }), |document| {
+            let uri = format!("sip:127.0.0.1:{}", phone.port());
+            let trunk = json!({ "name": "secure", "uri": uri, "srtp": "required", "probe_s": 0 });
+            document["trunks"].as_array_mut().unwrap().push(trunk);
+            document["accounts"][0]["caller_ids"][1]["trunks"] = json!(["secure"]);
+        })
+        .await;
+    let notice =
+        notice(world, CUSTOMERS[0], json!({ "from": crate::support::tenant::line(0) })).await;
     phone.has_heard(NOTICE.hz).await;
     phone.run("sndcode 1");
     assert_has(&result(world, &notice).await, json!({ "result": "0", "inputkey": "1" }));

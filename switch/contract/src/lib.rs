@@ -25,8 +25,8 @@ pub use command::{Command, Dial, HangUpWhy, KeySource, Play, PlayId, PlayItem, P
 pub use event::{Event, EventKind, Media, MediaFigures, PlayEnd};
 pub use incoming::{Accept, Incoming, IncomingId, Source};
 pub use peer::{
-    Credentials, IdentityHeader, Peer, Refresher, ReliableProvisionals, SessionTimer, SrtpMode, TlsTrust,
-    Transport,
+    Credentials, IdentityHeader, Peer, Refresher, ReliableProvisionals, SessionTimer, SrtpMode,
+    TlsTrust, Transport,
 };
 pub use phone::{Binding, DialPhone, PhoneId, WebSocket, WebSocketInput};
 pub use prompt::{Prompt, SAMPLE_RATE_HZ};

@@ -107,14 +107,14 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
         (Method::Invite, _) if request.tag_of_to().is_none() && !source.is_websocket() => {}
         _ => return Some(request),
     }
-    let (trunks, terms): (Vec<_>, Vec<_>) =
-        core.sources.matching(source).into_iter().unzip();
+    let (trunks, terms): (Vec<_>, Vec<_>) = core.sources.matching(source).into_iter().unzip();
     let is_phone = |identity: &Identity| {
         trunks.is_empty() || !identity.is_ambiguous || core.sink.is_account(&identity.phone.account)
     };
     if let Some(identity) = identity.filter(is_phone) {
         let authenticated = core.registrar.authenticate(&request, &identity, source);
-        match authenticated.and_then(|()| screen(&request, SessionTimer::default(), SrtpMode::Off)) {
+        match authenticated.and_then(|()| screen(&request, SessionTimer::default(), SrtpMode::Off))
+        {
             Ok(()) => offer(core, request, source, Source::Phone(identity.phone)),
             Err(status) => respond(core, &request, source, &status),
         }

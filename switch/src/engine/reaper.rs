@@ -52,7 +52,11 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
         }
         Orphan::Answered { dialog, .. } | Orphan::Phone { dialog } => {
             let inbox = match dialog.origin.as_ref().filter(|_| !is_phone) {
-                Some(_) => Registry::open_inbound(&core.registry, &dialog.call_id, Some(&dialog.remote_tag)),
+                Some(_) => Registry::open_inbound(
+                    &core.registry,
+                    &dialog.call_id,
+                    Some(&dialog.remote_tag),
+                ),
                 None => Registry::open_inbox(&core.registry, &dialog.call_id),
             };
             let followed = core.tracer.follow(&dialog.call_id, owner, &leg, 0);

@@ -35,7 +35,8 @@ const WORDS: &[&str] = &[
 ];
 
 fn session() -> Session {
-    Session::new(7, "10.0.0.9:20000".parse().unwrap(), vec![Codec::Pcma, Codec::Pcmu]).with_srtp(SrtpMode::Optional)
+    Session::new(7, "10.0.0.9:20000".parse().unwrap(), vec![Codec::Pcma, Codec::Pcmu])
+        .with_srtp(SrtpMode::Optional)
 }
 
 #[test]

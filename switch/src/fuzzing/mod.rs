@@ -17,7 +17,8 @@ use crate::sip::stack::{self, Message};
 
 /// Tens of kilobytes are the longest that a datagram or a stream's message can be; a parsed message
 /// is its pieces.
-pub(crate) const LIMITS: Limits = Limits { cpu_ms: 500, fixed_bytes: 256 << 10, bytes_per_byte: 64 };
+pub(crate) const LIMITS: Limits =
+    Limits { cpu_ms: 500, fixed_bytes: 256 << 10, bytes_per_byte: 64 };
 
 /// Words of SIP that change what a parser does.
 const SIP_WORDS: &[&str] = &[

@@ -142,7 +142,8 @@ impl Hearing {
             Payload::Audio(codec) => {
                 heard.keep(&packet, What::Audio(codec), datagram.arrived);
                 if agreed.phase == Phase::Early
-                    && std::mem::replace(&mut self.early, Early::Flowing(Instant::now())) == Early::Absent
+                    && std::mem::replace(&mut self.early, Early::Flowing(Instant::now()))
+                        == Early::Absent
                 {
                     events.early_audio();
                 }
@@ -153,7 +154,8 @@ impl Hearing {
                     let (keys, tones) = (&mut self.keys, &mut self.tones);
                     detector.feed(samples, |key| {
                         let now = Instant::now();
-                        if tones.is_news(Way::Tone, key, now) && keys.is_news(Way::Media, key, now) {
+                        if tones.is_news(Way::Tone, key, now) && keys.is_news(Way::Media, key, now)
+                        {
                             events.key(key, KeySource::InBand);
                         }
                     });

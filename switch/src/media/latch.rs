@@ -109,11 +109,7 @@ impl Latch {
         // a ringback server behind the same gateway, gives way to it. Only once, because nobody
         // takes over from there.
         let may_take_over = !self.latched || from == self.told;
-        if may_take_over && self.allows(from.ip()) {
-            Source::Candidate
-        } else {
-            Source::Foreign
-        }
+        if may_take_over && self.allows(from.ip()) { Source::Candidate } else { Source::Foreign }
     }
 
     /// From now on this is the peer, and nobody else but where SDP says that it is.

@@ -79,13 +79,7 @@ pub(super) struct Ready {
 impl Relay {
     /// Nothing was passed on yet.
     pub(super) fn new() -> Self {
-        Self {
-            passed: None,
-            key: None,
-            tone: KeyTone::default(),
-            room: MOST_AT_ONCE,
-            gained: None,
-        }
+        Self { passed: None, key: None, tone: KeyTone::default(), room: MOST_AT_ONCE, gained: None }
     }
 
     /// Whether another leg's packets keep the peer supplied.
@@ -96,7 +90,8 @@ impl Relay {
     /// Whether a key is under way to the peer. Nothing else goes out meanwhile, or its packets would
     /// not belong together.
     pub(super) fn is_pressing(&self, now: Instant) -> bool {
-        self.key.is_some_and(|key| now < key.at + if key.has_ended { PRESSED_FOR } else { STALLED_FOR })
+        self.key
+            .is_some_and(|key| now < key.at + if key.has_ended { PRESSED_FOR } else { STALLED_FOR })
     }
 
     /// Whether one more packet may go: a peer that is flooded floods nobody else.
@@ -160,7 +155,8 @@ impl Relay {
                 let event = payload.first_chunk::<EVENT_LEN>().filter(|event| event[0] < KEYS)?;
                 let source = (said.ssrc, said.timestamp);
                 let new = Key { source, timestamp: None, has_ended: false, at: now };
-                let key = self.key.insert(self.key.filter(|key| key.source == source).unwrap_or(new));
+                let key =
+                    self.key.insert(self.key.filter(|key| key.source == source).unwrap_or(new));
                 (key.at, key.has_ended) = (now, key.has_ended || event[1] & END != 0);
                 match agreed.telephone_event {
                     Some(payload_type) => {
@@ -219,7 +215,8 @@ mod tests {
                 let mut said = Said::for_test(7, step, 800);
                 said.what = What::Event;
                 let [high, low] = (step * 160).to_be_bytes();
-                let (event, mut buffer) = ([1, u8::from(step == 6) << 7, high, low], [0; DATAGRAM_LEN]);
+                let (event, mut buffer) =
+                    ([1, u8::from(step == 6) << 7, high, low], [0; DATAGRAM_LEN]);
                 relay.datagram((&said, &event), &agreed, &mut sender, &mut buffer, now);
                 sent.extend(rtp::parse(&buffer).map(|packet| (packet.marker, packet.timestamp)));
             }

@@ -72,9 +72,9 @@ impl LegSockets {
     pub(super) fn send(&mut self, port: Port, packet: &[u8], peer: SocketAddr) -> bool {
         let socket = if port == Port::Rtp { &self.rtp } else { &self.rtcp };
         match &mut self.srtp {
-            Some(srtp) => {
-                srtp.encrypt(port, packet).is_some_and(|packet| socket.send_to(&packet, peer).is_ok())
-            }
+            Some(srtp) => srtp
+                .encrypt(port, packet)
+                .is_some_and(|packet| socket.send_to(&packet, peer).is_ok()),
             None => socket.send_to(packet, peer).is_ok(),
         }
     }

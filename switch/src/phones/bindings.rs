@@ -36,9 +36,8 @@ pub(crate) struct Contact {
 impl Contact {
     fn keep_alive_s(&self) -> Option<u32> {
         let (source, is_stream) = (self.flow.address, self.flow.is_reliable());
-        let is_direct = UriParts::parse(&self.uri).is_some_and(|uri| {
-            uri.host.parse() == Ok(source.ip().to_canonical())
-        });
+        let is_direct = UriParts::parse(&self.uri)
+            .is_some_and(|uri| uri.host.parse() == Ok(source.ip().to_canonical()));
         match (self.flow.is_websocket(), is_direct) {
             (true, _) => None,
             (false, true) if is_stream => Some(STREAM_KEEP_ALIVE_S),

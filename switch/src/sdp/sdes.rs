@@ -78,7 +78,6 @@ mod tests {
 
     use yunling_switch_contract::{Codec, SrtpMode};
 
-    use super::*;
     use crate::sdp::{Session, Unusable, take_answer, take_offer};
 
     fn session(mode: SrtpMode) -> Session {
@@ -123,7 +122,10 @@ mod tests {
         let mut ours = session(SrtpMode::Optional);
         let (_, answer) = take_offer(&offer, &mut ours).unwrap();
         for sdp in [answer, ours.offer()] {
-            assert!(sdp.contains("RTP/SAVP") && sdp.contains(":4 AES_CM_128_HMAC_SHA1_32"), "{sdp}");
+            assert!(
+                sdp.contains("RTP/SAVP") && sdp.contains(":4 AES_CM_128_HMAC_SHA1_32"),
+                "{sdp}"
+            );
         }
         assert_eq!(take_answer(head, &session(SrtpMode::Required)), Err(Unusable::NoSrtpKey));
     }

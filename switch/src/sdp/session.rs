@@ -133,7 +133,14 @@ impl Session {
         self.refused = Default::default();
         for line in lines {
             match line {
-                AnswerLine::Audio { protocol, codec, payload_type, telephone_event, direction, crypto } => {
+                AnswerLine::Audio {
+                    protocol,
+                    codec,
+                    payload_type,
+                    telephone_event,
+                    direction,
+                    crypto,
+                } => {
                     side = 1;
                     // Static payload types belong to the codecs.
                     let dynamic = telephone_event.filter(|event| *event >= 96);

@@ -43,7 +43,13 @@ impl Dialog {
             local_cseq: answer.cseq(),
             origin: None,
         };
-        Self { state, ids: invite.ids.clone(), local: invite.local.clone(), trunk, domain: invite.domain.clone() }
+        Self {
+            state,
+            ids: invite.ids.clone(),
+            local: invite.local.clone(),
+            trunk,
+            domain: invite.domain.clone(),
+        }
     }
 
     /// The dialog of an inbound call (§12.1.1).
@@ -52,7 +58,13 @@ impl Dialog {
         if let Some(origin) = &mut state.origin {
             origin.invite = None;
         }
-        Self { state, ids: ours.ids.clone(), local: ours.local.clone(), trunk, domain: ours.domain.clone() }
+        Self {
+            state,
+            ids: ours.ids.clone(),
+            local: ours.local.clone(),
+            trunk,
+            domain: ours.domain.clone(),
+        }
     }
 
     /// A dialog as it was stored, to be ended by another process than the one that began it.
@@ -108,7 +120,9 @@ impl Dialog {
     /// the trunk if that leads nowhere.
     pub(crate) fn hop(&self) -> Hop {
         let next = UriParts::parse(self.next_hop()).map(|uri| uri.host);
-        if next.zip(self.domain.as_deref()).is_some_and(|(host, domain)| host.eq_ignore_ascii_case(domain))
+        if next
+            .zip(self.domain.as_deref())
+            .is_some_and(|(host, domain)| host.eq_ignore_ascii_case(domain))
         {
             return Hop::Known(self.trunk);
         }

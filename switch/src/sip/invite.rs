@@ -114,13 +114,10 @@ impl Invite {
         let caller = format!("<sip:{from}@{our_host}{phone}>");
         let identity = match peer.identity {
             IdentityHeader::None => None,
-            IdentityHeader::PAssertedIdentity => {
-                Some(("P-Asserted-Identity", caller))
+            IdentityHeader::PAssertedIdentity => Some(("P-Asserted-Identity", caller)),
+            IdentityHeader::RemotePartyId => {
+                Some(("Remote-Party-ID", format!("{caller};party=calling;screen=yes;privacy=off")))
             }
-            IdentityHeader::RemotePartyId => Some((
-                "Remote-Party-ID",
-                format!("{caller};party=calling;screen=yes;privacy=off"),
-            )),
         };
         Self {
             ids: ids.of(leg, attempt),

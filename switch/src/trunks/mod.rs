@@ -89,7 +89,12 @@ fn binding(plan: &TrunkPlan) -> Option<Binding> {
 fn is_bound_alike(one: &TrunkPlan, other: &TrunkPlan) -> bool {
     let place = |plan: &TrunkPlan| {
         let peer = &plan.peer;
-        (peer.host.clone(), peer.port, peer.transport, peer.domain.clone().or(peer.from_domain.clone()))
+        (
+            peer.host.clone(),
+            peer.port,
+            peer.transport,
+            peer.domain.clone().or(peer.from_domain.clone()),
+        )
     };
     one.register.as_ref().map(|register| &register.user)
         == other.register.as_ref().map(|register| &register.user)

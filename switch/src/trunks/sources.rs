@@ -43,7 +43,8 @@ impl Entry {
     /// A registrar keeps sending calls until our registration expires, even if DNS has moved on.
     fn locate(&mut self, servers: Vec<(IpAddr, u16)>, timers: Timers, now: Instant) {
         let keep_s = self.plan.register.as_ref().map_or(0, |register| register.expires_s);
-        self.servers.retain(|(old, seen)| now < *seen + timers.second * keep_s && !servers.contains(old));
+        self.servers
+            .retain(|(old, seen)| now < *seen + timers.second * keep_s && !servers.contains(old));
         self.servers.splice(..0, servers.into_iter().map(|server| (server, now)));
         self.servers.truncate(MAX_SERVERS);
     }
@@ -101,7 +102,9 @@ impl Sources {
                     entry.networks().any(|network| network.contains(&ip))
                 }
             })
-            .map(|Entry { plan, .. }| (Arc::clone(&plan.name), (plan.peer.session_timer, plan.peer.srtp)))
+            .map(|Entry { plan, .. }| {
+                (Arc::clone(&plan.name), (plan.peer.session_timer, plan.peer.srtp))
+            })
             .collect()
     }
 

@@ -43,7 +43,10 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     w("codecs", "编码", "Codecs").rare(),
                     w("identity", "主叫号码头域", "Header with the caller's number").rare(),
                     w("domain", "SIP 域", "SIP domain")
-                        .hint("IMS 线路的域名，不做 DNS 解析。", "The domain of an IMS line. It is never resolved.")
+                        .hint(
+                            "IMS 线路的域名，不做 DNS 解析。",
+                            "The domain of an IMS line. It is never resolved.",
+                        )
                         .how(How::Like("ims.carrier.example"))
                         .rare(),
                     w("from_domain", "From 域名", "From domain").rare(),

@@ -170,8 +170,11 @@ impl Columns {
         contents: &CampaignContents,
     ) -> Vec<SplitAmount<'a>> {
         let amounts = contents.amount_places();
-        let used: Vec<usize> =
-            (0..self.count).filter(|column| !matches!(self.role(*column), ColumnRole::Ignored | ColumnRole::Userdata)).collect();
+        let used: Vec<usize> = (0..self.count)
+            .filter(|column| {
+                !matches!(self.role(*column), ColumnRole::Ignored | ColumnRole::Userdata)
+            })
+            .collect();
         let places = self.places.iter().filter(|(place, _)| amounts.contains(place.as_str()));
         places.map(|(_, column)| SplitAmount::new(text, &head.fields, *column, &used)).collect()
     }

@@ -22,7 +22,7 @@ fn sample() -> CdrFacts<'static> {
         sip_code: None,
         agent: None,
         queue: None,
- no_media: false,
+        no_media: false,
     };
     let callee = CdrLegFacts {
         seq: 1,

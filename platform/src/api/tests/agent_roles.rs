@@ -50,7 +50,8 @@ async fn roles_limit_actions_and_a_forced_sign_out_is_audited() {
         let got = world.ask(Method::POST, &path, &key, json!({ "agentNo": number })).await;
         assert_eq!(got.status.is_success(), is_allowed, "a token for {number}: {}", got.text);
     }
-    let audit = world.ask(Method::GET, "/api/v1/audit?action=agent.logout", &owner, Value::Null).await;
+    let audit =
+        world.ask(Method::GET, "/api/v1/audit?action=agent.logout", &owner, Value::Null).await;
     let [entry] = &audit.body["entries"].as_array().unwrap()[..] else { panic!("{}", audit.text) };
     assert_eq!(entry["object"], "agent/2001");
     assert!(entry["who"].as_str().unwrap().contains("admin@example.com"), "{entry}");

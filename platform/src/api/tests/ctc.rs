@@ -154,6 +154,7 @@ pub(super) async fn finished(world: &World, sid: &str) {
         hangup_reason: "hung_up",
         termination: None,
         figures: None,
+        no_media: false,
         rule: None,
         info: None,
     };

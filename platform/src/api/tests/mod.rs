@@ -2,8 +2,8 @@
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 
-mod agent_roles;
 mod admin;
+mod agent_roles;
 mod batch_rules;
 mod caller_id_pools;
 mod campaigns;

@@ -65,7 +65,11 @@ impl Task<'_> {
             let trunk = leg.trunk().or(leg.inbound_trunk.as_ref()).map(|trunk| trunk.name.clone());
             let figures =
                 (leg.figures != MediaFigures::default()).then(|| figures_json(&leg.figures));
-            LegRecord { figures, no_media: leg.figures.no_media, ..LegRecord::ended(&leg.row, &leg.with_fault(outcome), trunk) }
+            LegRecord {
+                figures,
+                no_media: leg.figures.no_media,
+                ..LegRecord::ended(&leg.row, &leg.with_fault(outcome), trunk)
+            }
         });
         let facts = ConversationFacts {
             bridged_at: outcome.bridged_at,

@@ -98,7 +98,8 @@ impl Task<'_> {
             }
         };
         let answered_at = self.leg_mut(party).answered_at.take().filter(|_| !what.repeats());
-        if let ms @ 1.. = self.silence_left_ms(party, answered_at, app.settings().speech.lead_in_ms) {
+        if let ms @ 1.. = self.silence_left_ms(party, answered_at, app.settings().speech.lead_in_ms)
+        {
             items.insert(0, PlayItem::Silence { ms });
         }
         let play = Play { leg: self.leg(party).id.clone(), play: PlayId(play), items, mode };
@@ -114,8 +115,10 @@ impl Task<'_> {
 
     /// What is left of `ms` from `since`. Only calls over a trunk need the silence.
     fn silence_left_ms(&self, party: Party, since: Option<Instant>, ms: u32) -> u32 {
-        let is_pstn = self.leg(party).row.info.as_ref().is_none_or(|info| info.endpoint == PhoneType::Pstn);
-        let elapsed_ms = since.filter(|_| is_pstn).and_then(|since| since.elapsed().as_millis().try_into().ok());
+        let is_pstn =
+            self.leg(party).row.info.as_ref().is_none_or(|info| info.endpoint == PhoneType::Pstn);
+        let elapsed_ms =
+            since.filter(|_| is_pstn).and_then(|since| since.elapsed().as_millis().try_into().ok());
         elapsed_ms.map_or(0, |elapsed_ms| ms.saturating_sub(elapsed_ms))
     }
 

@@ -12,14 +12,14 @@ use yunling_app::ports::LiveLeg;
 use yunling_app::requests::click_spec::Side;
 use yunling_domain::conversation::centre::{LegInfo, Message};
 use yunling_domain::conversation::{
-    Addition, CallStatus, Conversation, DialOptions, HangUpWhy, Input, LegOutcome, Outcome, Output, Party,
-    Role, Timer,
+    Addition, CallStatus, Conversation, DialOptions, HangUpWhy, Input, LegOutcome, Outcome, Output,
+    Party, Role, Timer,
 };
 use yunling_domain::event::{EventBody, KeyMeaning};
 use yunling_domain::{CallId, EndKind, IdKind, Micros, RecordingId};
 use yunling_store::attempts::AttemptLane;
 use yunling_store::attempts::{Attempt, NewAttempt};
-use yunling_switch_contract::{PlayEnd, Command, Event, EventKind};
+use yunling_switch_contract::{Command, Event, EventKind, PlayEnd};
 
 use super::anchor::Anchor;
 use super::leg::{Leg, Place};
@@ -249,7 +249,9 @@ impl<'a> Task<'a> {
                 (leg.is_answered, leg.answered_at) = (true, Some(event.at));
                 leg.writer.answered(at, dialog, &self.engine, &leg.id);
             }
-            EventKind::PlayFinished { end: PlayEnd::Completed, .. } => leg.played_at = Some(event.at),
+            EventKind::PlayFinished { end: PlayEnd::Completed, .. } => {
+                leg.played_at = Some(event.at)
+            }
             EventKind::Ended { termination, figures } => {
                 leg.figures = *figures;
                 leg.span.record("end", termination.to_string());

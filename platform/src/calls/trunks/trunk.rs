@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use yunling_app::config::directory::Trunk;
 use yunling_app::config::documents::{
-    CodecName, IdentityName, RefresherName, ReliableName, SessionTimerDoc, SrtpName, TlsDoc, TrunkTransport,
+    CodecName, IdentityName, RefresherName, ReliableName, SessionTimerDoc, SrtpName, TlsDoc,
+    TrunkTransport,
 };
 use yunling_app::config::settings::Calls;
 use yunling_domain::Number;

@@ -58,12 +58,7 @@ impl Softphone {
             stream.is_some()
         })
         .await;
-        Self {
-            _process: process,
-            control: Control::Baresip(stream.unwrap()),
-            folder,
-            ports,
-        }
+        Self { _process: process, control: Control::Baresip(stream.unwrap()), folder, ports }
     }
 
     /// Starts Twinkle, which registers as `AGENT.ACCOUNT` with the node's address as its domain.

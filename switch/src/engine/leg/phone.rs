@@ -6,8 +6,9 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
-use yunling_switch_contract::{Transport, 
+use yunling_switch_contract::{
     Codec, DialPhone, DialogOrigin, EventKind, HangUpWhy, LegId, PhoneId, TerminationKind,
+    Transport,
 };
 
 use super::{Leg, at};

@@ -115,7 +115,8 @@ impl Leg {
         self.dialled_at = Instant::now();
         let credentials = dial.peer.credentials.clone();
         let authorizer = Authorizer::new(credentials, servers, invite.ids.cnonce.clone());
-        let session = Session::new(invite.ids.session_id(), local, dial.codecs.clone()).with_srtp(dial.peer.srtp);
+        let session = Session::new(invite.ids.session_id(), local, dial.codecs.clone())
+            .with_srtp(dial.peer.srtp);
         self.latching = latching(&dial.peer);
         let mut out = Vec::new();
         self.call = Some(Call::start(

@@ -48,9 +48,9 @@ pub(in crate::media) fn agreed() -> Agreed {
         send: true,
         receive: true,
         allowed: vec!["192.0.2.1".parse().unwrap()],
-dynamic_type: None,
-latching: Default::default(),
-srtp: None,
+        dynamic_type: None,
+        latching: Default::default(),
+        srtp: None,
     }
 }
 

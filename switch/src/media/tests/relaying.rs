@@ -35,9 +35,9 @@ fn listener(codec: Codec, telephone_event: Option<u8>) -> Agreed {
         send: true,
         receive: true,
         allowed: vec!["192.0.2.2".parse().unwrap()],
-dynamic_type: None,
-latching: Default::default(),
-srtp: None,
+        dynamic_type: None,
+        latching: Default::default(),
+        srtp: None,
     }
 }
 

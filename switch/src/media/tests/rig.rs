@@ -164,9 +164,9 @@ impl Peer {
             send: true,
             receive: true,
             allowed: vec![HERE],
-dynamic_type: None,
-latching: Default::default(),
-srtp: None,
+            dynamic_type: None,
+            latching: Default::default(),
+            srtp: None,
         }
     }
 

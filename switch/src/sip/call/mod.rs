@@ -195,9 +195,11 @@ impl Call {
     /// Where a copy of a request to `hop` must go, if anywhere.
     pub(crate) fn second_hop(&self, hop: &Hop) -> Option<Hop> {
         let Hop::Uri { uri, usual, otherwise } = hop else { return None };
-        let is_private = |ip: IpAddr| matches!(ip.to_canonical(), IpAddr::V4(ip) if ip.is_private());
+        let is_private =
+            |ip: IpAddr| matches!(ip.to_canonical(), IpAddr::V4(ip) if ip.is_private());
         let uri = UriParts::parse(uri)?;
-        let is_behind_nat = uri.host.parse().is_ok_and(is_private) && !is_private(otherwise.address.ip());
+        let is_behind_nat =
+            uri.host.parse().is_ok_and(is_private) && !is_private(otherwise.address.ip());
         let is_trunk = uri.host.parse() == Ok(otherwise.address.ip())
             && uri.port.unwrap_or(usual.usual_port()) == otherwise.address.port();
         ((self.doubts_route || is_behind_nat) && !is_trunk).then_some(Hop::Known(*otherwise))

@@ -21,7 +21,8 @@ fn find<'a>(content_type: &str, body: &'a [u8], depth: u8) -> Option<&'a [u8]> {
     if !media_type.starts_with("multipart/") || depth == 0 {
         return None;
     }
-    let boundary = param(params, "boundary").filter(|text| (1..=MAX_BOUNDARY_LEN).contains(&text.len()))?;
+    let boundary =
+        param(params, "boundary").filter(|text| (1..=MAX_BOUNDARY_LEN).contains(&text.len()))?;
     let delimiter = format!("--{boundary}");
     // The part being read: its Content-Type, and where its content starts once its headers end.
     let mut part: Option<(&str, Option<usize>)> = None;
@@ -62,7 +63,8 @@ mod tests {
 
     #[test]
     fn the_sdp_part_is_found() {
-        let nested = [b"--outer\nContent-Type: multipart/mixed;boundary=\"b 1\"\n\n", BODY].concat();
+        let nested =
+            [b"--outer\nContent-Type: multipart/mixed;boundary=\"b 1\"\n\n", BODY].concat();
         let found = Some(&b"v=0"[..]);
         for (content_type, body, expected) in [
             (MIXED, BODY, found),
@@ -74,7 +76,11 @@ mod tests {
             (None, b"v=0", found),
             (None, b"", None),
         ] {
-            assert_eq!(sdp(content_type, body).map(<[u8]>::trim_ascii), expected, "{content_type:?}");
+            assert_eq!(
+                sdp(content_type, body).map(<[u8]>::trim_ascii),
+                expected,
+                "{content_type:?}"
+            );
         }
     }
 

@@ -139,8 +139,16 @@ impl Message {
                 (Start::Response { status, phrase }, response.headers, response.body, None)
             }
         };
-        let mut message =
-            Self { start, cseq: 0, cseq_method: Method::Other, headers, body, sdp: None, request, path: None };
+        let mut message = Self {
+            start,
+            cseq: 0,
+            cseq_method: Method::Other,
+            headers,
+            body,
+            sdp: None,
+            request,
+            path: None,
+        };
         let headers = message.headers.iter().map(|header| (header.name(), header.value()));
         if let Some(what) = limits::excess(headers, message.body.len()) {
             return Err(Flaw::TooMuch(what));

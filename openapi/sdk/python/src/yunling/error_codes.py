@@ -166,7 +166,7 @@ ERROR_CODES = {
     ),
     "12006": (
         "no_valid_number",
-        {"zh": ("to 中没有一个有效号码", "检查号码及分隔符（英文逗号）"), "en": ("None of the numbers in `to` is well-formed", "Check the numbers and the separator (an ASCII comma)")},
+        {"zh": ("to 中没有一个有效号码", "检查号码及分隔符（逗号、顿号、分号或换行）"), "en": ("None of the numbers in `to` is well-formed", "Check the numbers and the separators (commas, semicolons or line ends)")},
     ),
     "12007": (
         "range_not_satisfiable",
@@ -182,7 +182,7 @@ ERROR_CODES = {
     ),
     "13002": (
         "media_unusable",
-        {"zh": ("语音文件无法播放", "按错误详情换用 WAV、MP3、Ogg Vorbis 或 FLAC 文件"), "en": ("The voice file cannot be played", "Use a WAV, MP3, Ogg Vorbis or FLAC file, as the detail says")},
+        {"zh": ("语音文件无法播放", "按错误详情换用 WAV、MP3、M4A（AAC）、Ogg Vorbis 或 FLAC 文件"), "en": ("The voice file cannot be played", "Use a WAV, MP3, M4A (AAC), Ogg Vorbis or FLAC file, as the detail says")},
     ),
     "13003": (
         "unspeakable",

@@ -525,7 +525,8 @@ BatchNoticeRequest = TypedDict(
         "statusUrl": 'NotRequired[Union[str, float]]',
         # How often the contents are played unasked.
         "times": 'NotRequired[Union[Literal["1", "2", "3"], int]]',
-        # The numbers to call, between ASCII commas, at most 100,000; each as `to` of a voice notice.
+        # The numbers to call, at most 100,000, separated by commas (ASCII or full-width), `、`, semicolons
+        # or line ends; each as `to` of a voice notice.
         # Spaces around them are passed over, duplicates are dropped. An entry that is no number gets a
         # result callback of its own.
         "to": 'Union[str, float]',
@@ -685,6 +686,8 @@ CallDetailLeg = TypedDict(
         # The line number shown.
         "from": 'str',
         "hangupReason": 'str',
+        # `1` if the call was answered but no media arrived from this party; otherwise left out.
+        "noMedia": 'NotRequired[str]',
         # The queue that it came through; notices, captchas and clicks come through none.
         "queue": 'str',
         "ringTime": 'str',
@@ -956,6 +959,10 @@ class Campaign(TypedDict):
     definition: NewCampaign
     """As it was asked for, with what was left out."""
     progress: CampaignSummary
+    storedNumbers: NotRequired[int]
+    """While the state is `loading`: how many numbers of the incoming list are stored so far."""
+    warnings: NotRequired[list[str]]
+    """After a create or update: the unknown fields that were ignored, at most 50."""
 
 
 class CampaignCallerIds(TypedDict):
@@ -1195,6 +1202,8 @@ class CdrExport(TypedDict):
     conditions: Any
     """Which records."""
     createdAt: str
+    dateCells: NotRequired[bool]
+    """With `xlsx`: times are date cells in the account's zone instead of 14-digit texts."""
     expiresAt: NotRequired[str]
     """When the file is deleted."""
     failure: NotRequired[str]
@@ -1224,6 +1233,8 @@ class CdrExportOrder(TypedDict):
     """An export that is ordered."""
     conditions: NotRequired[CdrConditions]
     """The same as those of the list; absent: every record."""
+    dateCells: NotRequired[bool]
+    """With `xlsx`: times are date cells in the account's zone instead of 14-digit texts."""
     format: NotRequired[CdrFileFormat]
     notifyApplication: NotRequired[str]
     """An application's `appSid`: its `cdr_url` gets the signed callback `cdr.export` when the file is
@@ -1248,6 +1259,8 @@ class CdrExportSchedule(TypedDict):
     createdAt: str
     cron: str
     """Minute, hour, day of the month, month, day of the week."""
+    dateCells: NotRequired[bool]
+    """With `xlsx`: times are date cells in the account's zone instead of 14-digit texts."""
     format: CdrExportFormat
     id: str
     nextAt: str
@@ -1266,6 +1279,8 @@ class CdrExportScheduleOrder(TypedDict):
     """
     cron: NotRequired[str]
     """Minute, hour, day of the month, month, day of the week: `0 2 * * *` is two o'clock each night."""
+    dateCells: NotRequired[bool]
+    """With `xlsx`: times are date cells in the account's zone instead of 14-digit texts."""
     format: NotRequired[CdrExportFormat]
     """`push` needs the scope `deliveries:resend` besides."""
     notifyApplication: NotRequired[str]
@@ -1775,7 +1790,7 @@ class FlowDocument(TypedDict):
 
 class FlowDraft(TypedDict):
     """A flow to validate."""
-    document: Any
+    document: dict[str, Any]
     """A `FlowDocument`, which may be invalid."""
 
 
@@ -2078,6 +2093,22 @@ class LinkToken(TypedDict):
     """What stands behind `#token=`."""
 
 
+class ListPreview(TypedDict):
+    """A file as an import would read it. Numbers that are already on the list count as `numbers`."""
+    columns: list[PreviewColumn]
+    """The detected columns. Empty for a do-not-call file without a header."""
+    duplicates: int
+    """Numbers that the file repeats."""
+    numbers: int
+    """Distinct valid numbers."""
+    reasons: list[RejectedLine]
+    """The first 100 of them."""
+    rejected: int
+    """Rejected rows."""
+    rows: list[PreviewRow]
+    """The first 5 numbers."""
+
+
 # A conversation that is under way.
 LiveConversation = TypedDict(
     "LiveConversation",
@@ -2174,7 +2205,7 @@ class Media(TypedDict):
     channels: NotRequired[int]
     """The file's channels; they are mixed to one."""
     format: NotRequired[str]
-    """What the file is: `WAV`, `MP3`, `Ogg Vorbis` or `FLAC`."""
+    """What the file is: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`."""
     lengthMs: int
     """How long it plays."""
     loudness: NotRequired[MediaLoudness]
@@ -2369,6 +2400,10 @@ class NewCampaign(TypedDict):
     """The language of contents that name none: `zh` or `en`."""
     name: str
     """For people."""
+    nationalCalendar: NotRequired[bool]
+    """Follows the operator's national calendar: no calls on its holidays, and Monday's hours on its
+    make-up workdays if `windows` cover Monday to Friday.
+    """
     queue: NotRequired[str]
     """Connects customers who answer to this queue, dialling one customer per free agent. `contents` is
     then an optional greeting, played once.
@@ -2377,6 +2412,10 @@ class NewCampaign(TypedDict):
     """The key that asks for a replay."""
     retries: NotRequired[list[CampaignRetry]]
     """When a number is called again; at most one for each kind of call."""
+    schedule: NotRequired[str]
+    """A `schedules` resource of the account. Calls are made only while it is open, including its
+    make-up workdays.
+    """
     startsAt: NotRequired[str]
     """Nobody is called before; RFC 3339."""
     times: NotRequired[int]
@@ -2523,6 +2562,9 @@ NoticeRequest = TypedDict(
         "cdrUrl": 'NotRequired[Union[str, float]]',
         # What is said, in order.
         "contents": 'list[NoticeContent]',
+        # Addition: an extension, sent as DTMF one second after the answer and before the contents. 1 to 32
+        # of `0`-`9`, `*` and `#`; each comma adds a pause of one second.
+        "extension": 'NotRequired[Union[str, float]]',
         # The key by which the listener confirms. Wins over `repeatkey`.
         "finishkey": 'NotRequired[Union[str, int]]',
         # A file of the application's media library that is played after `finishkey`.
@@ -2631,6 +2673,24 @@ class PolicyRule(TypedDict):
     setBy: PolicySource
     value: NotRequired[Any]
     """A number or a text; absent: there is no such limit."""
+
+
+class PreviewColumn(TypedDict):
+    """A column of a file."""
+    name: str
+    """Its header."""
+    role: str
+    """`number`, `content`, `userdata`, `area`, `note` or `ignored`."""
+
+
+class PreviewRow(TypedDict):
+    """A number of a file."""
+    number: str
+    """National form."""
+    texts: list[str]
+    """For a campaign, each content as it is spoken, or its voice file's name. For the do-not-call list,
+    the note.
+    """
 
 
 class Problem(TypedDict):
@@ -3031,6 +3091,8 @@ class ScheduleDocument(TypedDict):
     """The usual week. A day without hours is closed."""
     name: str
     """Its name."""
+    national_calendar: NotRequired[bool]
+    """Follows the operator's national calendar: closed on its holidays, and open with Monday's hours on its make-up workdays. `special_days` take precedence."""
     special_days: NotRequired[list[SpecialDaysDocument]]
     """Dates on which the usual week does not hold. Of two that hold a date the first one counts."""
     title: NotRequired[str]
@@ -3362,12 +3424,18 @@ class TrunkDocument(TypedDict):
     """A carrier peer. Only `name` and `uri` must be given."""
     accept_from: NotRequired[list[str]]
     """Further addresses or CIDR ranges that may send inbound calls, besides `uri`."""
+    caller_format: NotRequired[Union[Literal["national", "e164"], dict[str, Any]]]
+    """The form of the caller ID, with the values of `number_format`. Default: `e164` if `number_format` is, otherwise `national`."""
     codecs: NotRequired[list[Literal["pcma", "pcmu"]]]
     """Codecs to offer, best first; absent: pcma, pcmu."""
+    domain: NotRequired[str]
+    """The SIP domain in the Request-URI, To and the registration, as IMS lines need it. It is never resolved: messages go to `uri`."""
     enabled: NotRequired[bool]
     """Whether calls may take it; absent: yes."""
     from_domain: NotRequired[str]
-    """The domain of From and of the identity header; absent: our own address."""
+    """The domain of From and of the identity header. Default: `domain`, otherwise our address."""
+    from_user: NotRequired[str]
+    """The From user, in place of the caller ID. The identity header keeps the caller ID."""
     home_area: NotRequired[str]
     """The area code (`010`) outside of which mobiles are dialled with a 0 in front."""
     identity: NotRequired[Literal["none", "p_asserted_identity", "remote_party_id"]]
@@ -3376,6 +3444,8 @@ class TrunkDocument(TypedDict):
     """Calls at once; absent: no limit."""
     max_cps: NotRequired[int]
     """New calls a second; absent: no limit."""
+    media_from: NotRequired[list[str]]
+    """Addresses or CIDR ranges that may send media, besides those of the SDP and the trunk."""
     name: str
     """Its name, by which caller IDs refer to it."""
     number_format: NotRequired[Union[Literal["national", "e164"], dict[str, Any]]]
@@ -3390,14 +3460,20 @@ class TrunkDocument(TypedDict):
     """How long a registration shall hold, seconds; absent: an hour. The registrar may say otherwise."""
     register_user: NotRequired[str]
     """The user part of the address that is registered; absent: `username`."""
+    relatch: NotRequired[bool]
+    """Follows media whose source changes without a re-INVITE, as behind NAT. Default: false."""
     reliable: NotRequired[Literal["off", "supported", "required"]]
     """Whether provisional responses are acknowledged (RFC 3262); absent: where the peer asks for it."""
     session_timer: NotRequired[Union[Literal["off"], SessionIntervalsDocument]]
     """Session timers (RFC 4028); absent: half an hour, refreshed as the peer likes."""
+    srtp: NotRequired[Literal["off", "optional", "required"]]
+    """SRTP with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off."""
     tls: NotRequired[TlsDocument]
     """Whose certificates are believed; only for `transport=tls`. Absent: those that the system trusts."""
     uri: str
     """Where it is."""
+    user_phone: NotRequired[bool]
+    """Adds `;user=phone` to the Request-URI, To, From and the identity header. Default: false."""
     username: NotRequired[str]
     """The digest user that answers its challenges."""
 

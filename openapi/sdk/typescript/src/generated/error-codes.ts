@@ -295,8 +295,8 @@ export const ERROR_CODES: Record<string, ErrorCode | undefined> = {
     code: "no_valid_number",
     zh: "to 中没有一个有效号码",
     en: "None of the numbers in `to` is well-formed",
-    whatToDoZh: "检查号码及分隔符（英文逗号）",
-    whatToDoEn: "Check the numbers and the separator (an ASCII comma)",
+    whatToDoZh: "检查号码及分隔符（逗号、顿号、分号或换行）",
+    whatToDoEn: "Check the numbers and the separators (commas, semicolons or line ends)",
   },
   "12007": {
     code: "range_not_satisfiable",
@@ -323,8 +323,8 @@ export const ERROR_CODES: Record<string, ErrorCode | undefined> = {
     code: "media_unusable",
     zh: "语音文件无法播放",
     en: "The voice file cannot be played",
-    whatToDoZh: "按错误详情换用 WAV、MP3、Ogg Vorbis 或 FLAC 文件",
-    whatToDoEn: "Use a WAV, MP3, Ogg Vorbis or FLAC file, as the detail says",
+    whatToDoZh: "按错误详情换用 WAV、MP3、M4A（AAC）、Ogg Vorbis 或 FLAC 文件",
+    whatToDoEn: "Use a WAV, MP3, M4A (AAC), Ogg Vorbis or FLAC file, as the detail says",
   },
   "13003": {
     code: "unspeakable",

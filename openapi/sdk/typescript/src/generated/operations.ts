@@ -831,7 +831,7 @@ export class Operations {
   /**
    * Upload a recording
    *
-   * The body is the file: WAV (PCM, float, A-law, µ-law), MP3, Ogg Vorbis or FLAC, told by its
+   * The body is the file: WAV (PCM, float, A-law, µ-law), MP3, AAC (M4A), Ogg Vorbis or FLAC, told by its
    * content. It is mixed to mono, resampled to 8 kHz and brought to one loudness. A recording that
    * had the name is replaced; calls that have begun keep what they began with. The same file again
    * changes nothing, so an upload may simply be repeated. Needs the scope `media:write`.
@@ -1483,8 +1483,8 @@ export class Operations {
   /**
    * Make a campaign
    *
-   * A draft: give it its list, look at what it would do, then start it. Needs the scope
-   * `notices:send`.
+   * A draft: give it its list, look at what it would do, then start it. A misspelt field is
+   * refused; other unknown fields are listed in `warnings`. Needs the scope `notices:send`.
    */
   createCampaign(
     body: t.NewCampaign,
@@ -1604,8 +1604,8 @@ export class Operations {
   /**
    * Upload a campaign's list
    *
-   * The body is a CSV file in UTF-8 or GB18030 (GBK) of at most 16 MiB: a head; a column `number`
-   * (or `to`, `phone`, `号码`, `电话`, `手机号`); a column for each `{name}` of the contents;
+   * The body is a CSV, text or .xlsx file of at most 16 MiB: a header; a column `number`
+   * (or `phone`, `mobile`, `号码`, `手机号` and similar); a column for each `{name}` of the contents;
    * `userdata` and `area` (an area code) if you like. It replaces the list before. A row that cannot be called is
    * not taken: `rejected.csv` gives it back with the reason. A draft takes it, and a paused recurring
    * campaign, for its runs from then on. Needs the scope `notices:send`.
@@ -1637,6 +1637,26 @@ export class Operations {
     return this.#transport.file({
       method: "GET",
       path: () => `/api/v1/campaigns/${part(campaignId)}/numbers.csv`,
+      options,
+    });
+  }
+
+  /**
+   * Preview a campaign's list
+   *
+   * Reads a file as an upload does and stores nothing. Returns its columns, the first rows as they will
+   * be spoken, counts and rejected rows. Needs the scope `notices:send`.
+   */
+  previewCampaignNumbers(
+    campaignId: string,
+    body: Binary,
+    options?: CallOptions,
+  ): Promise<t.ListPreview> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/campaigns/${part(campaignId)}/numbers/preview`,
+      bytes: body,
+      mediaType: "text/csv",
       options,
     });
   }
@@ -2143,6 +2163,25 @@ export class Operations {
       method: "POST",
       path: () => `/api/v1/do-not-call`,
       json: body,
+      options,
+    });
+  }
+
+  /**
+   * Preview a do-not-call file
+   *
+   * Reads a file as an upload does and stores nothing. Returns its columns, first numbers, counts and
+   * rejected rows. Needs the scope `notices:send`.
+   */
+  previewDoNotCall(
+    body: Binary,
+    options?: CallOptions,
+  ): Promise<t.ListPreview> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/do-not-call/preview`,
+      bytes: body,
+      mediaType: "text/csv",
       options,
     });
   }

@@ -551,7 +551,8 @@ export interface BatchNoticeRequest {
   /** How often the contents are played unasked. */
   times?: "1" | "2" | "3" | number;
   /**
-   * The numbers to call, between ASCII commas, at most 100,000; each as `to` of a voice notice.
+   * The numbers to call, at most 100,000, separated by commas (ASCII or full-width), `、`, semicolons
+   * or line ends; each as `to` of a voice notice.
    * Spaces around them are passed over, duplicates are dropped. An entry that is no number gets a
    * result callback of its own.
    */
@@ -711,6 +712,8 @@ export interface CallDetailLeg {
   /** The line number shown. */
   from: string;
   hangupReason: string;
+  /** `1` if the call was answered but no media arrived from this party; otherwise left out. */
+  noMedia?: string;
   /** The queue that it came through; notices, captchas and clicks come through none. */
   queue: string;
   ringTime: string;
@@ -990,6 +993,10 @@ export interface Campaign {
   /** As it was asked for, with what was left out. */
   definition: NewCampaign;
   progress: CampaignSummary;
+  /** While the state is `loading`: how many numbers of the incoming list are stored so far. */
+  storedNumbers?: number;
+  /** After a create or update: the unknown fields that were ignored, at most 50. */
+  warnings?: string[];
 }
 
 /** What callees see. */
@@ -1232,6 +1239,8 @@ export interface CdrExport {
   /** Which records. */
   conditions: unknown;
   createdAt: string;
+  /** With `xlsx`: times are date cells in the account's zone instead of 14-digit texts. */
+  dateCells?: boolean;
   /** When the file is deleted. */
   expiresAt?: string;
   /** Why it came to nothing. */
@@ -1265,6 +1274,8 @@ export type CdrExportFormat = "csv" | "jsonl" | "xlsx" | "push";
 export interface CdrExportOrder {
   /** The same as those of the list; absent: every record. */
   conditions?: CdrConditions;
+  /** With `xlsx`: times are date cells in the account's zone instead of 14-digit texts. */
+  dateCells?: boolean;
   format?: CdrFileFormat;
   /**
    * An application's `appSid`: its `cdr_url` gets the signed callback `cdr.export` when the file is
@@ -1290,6 +1301,8 @@ export interface CdrExportSchedule {
   createdAt: string;
   /** Minute, hour, day of the month, month, day of the week. */
   cron: string;
+  /** With `xlsx`: times are date cells in the account's zone instead of 14-digit texts. */
+  dateCells?: boolean;
   format: CdrExportFormat;
   id: string;
   /** The end of what the next export covers. */
@@ -1309,6 +1322,8 @@ export interface CdrExportScheduleOrder {
   conditions?: CdrConditions;
   /** Minute, hour, day of the month, month, day of the week: `0 2 * * *` is two o'clock each night. */
   cron?: string;
+  /** With `xlsx`: times are date cells in the account's zone instead of 14-digit texts. */
+  dateCells?: boolean;
   /** `push` needs the scope `deliveries:resend` besides. */
   format?: CdrExportFormat;
   /**
@@ -1854,7 +1869,7 @@ export interface FlowDocument {
 /** A flow to validate. */
 export interface FlowDraft {
   /** A `FlowDocument`, which may be invalid. */
-  document: unknown;
+  document: Record<string, unknown>;
 }
 
 /** An event of a simulated call. */
@@ -2171,6 +2186,22 @@ export interface LinkToken {
   token: string;
 }
 
+/** A file as an import would read it. Numbers that are already on the list count as `numbers`. */
+export interface ListPreview {
+  /** The detected columns. Empty for a do-not-call file without a header. */
+  columns: PreviewColumn[];
+  /** Numbers that the file repeats. */
+  duplicates: number;
+  /** Distinct valid numbers. */
+  numbers: number;
+  /** The first 100 of them. */
+  reasons: RejectedLine[];
+  /** Rejected rows. */
+  rejected: number;
+  /** The first 5 numbers. */
+  rows: PreviewRow[];
+}
+
 /** A conversation that is under way. */
 export interface LiveConversation {
   applicationSid: string;
@@ -2262,7 +2293,7 @@ export interface Media {
   bytes?: number;
   /** The file's channels; they are mixed to one. */
   channels?: number;
-  /** What the file is: `WAV`, `MP3`, `Ogg Vorbis` or `FLAC`. */
+  /** What the file is: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`. */
   format?: string;
   /** How long it plays. */
   lengthMs: number;
@@ -2474,6 +2505,11 @@ export interface NewCampaign {
   /** For people. */
   name: string;
   /**
+   * Follows the operator's national calendar: no calls on its holidays, and Monday's hours on its
+   * make-up workdays if `windows` cover Monday to Friday.
+   */
+  nationalCalendar?: boolean;
+  /**
    * Connects customers who answer to this queue, dialling one customer per free agent. `contents` is
    * then an optional greeting, played once.
    */
@@ -2482,6 +2518,11 @@ export interface NewCampaign {
   repeatkey?: string;
   /** When a number is called again; at most one for each kind of call. */
   retries?: CampaignRetry[];
+  /**
+   * A `schedules` resource of the account. Calls are made only while it is open, including its
+   * make-up workdays.
+   */
+  schedule?: string;
   /** Nobody is called before; RFC 3339. */
   startsAt?: string;
   /** How often it is said, 1 to 3; usually 2. */
@@ -2631,6 +2672,11 @@ export interface NoticeRequest {
   cdrUrl?: string | number;
   /** What is said, in order. */
   contents: NoticeContent[];
+  /**
+   * Addition: an extension, sent as DTMF one second after the answer and before the contents. 1 to 32
+   * of `0`-`9`, `*` and `#`; each comma adds a pause of one second.
+   */
+  extension?: string | number;
   /** The key by which the listener confirms. Wins over `repeatkey`. */
   finishkey?: string | number;
   /** A file of the application's media library that is played after `finishkey`. */
@@ -2742,6 +2788,25 @@ export interface PolicyRule {
 
 /** Who set a rule. */
 export type PolicySource = "account" | "node" | "nobody";
+
+/** A column of a file. */
+export interface PreviewColumn {
+  /** Its header. */
+  name: string;
+  /** `number`, `content`, `userdata`, `area`, `note` or `ignored`. */
+  role: string;
+}
+
+/** A number of a file. */
+export interface PreviewRow {
+  /** National form. */
+  number: string;
+  /**
+   * For a campaign, each content as it is spoken, or its voice file's name. For the do-not-call list,
+   * the note.
+   */
+  texts: string[];
+}
 
 /** RFC 9457. */
 export interface Problem {
@@ -3173,6 +3238,8 @@ export interface ScheduleDocument {
   hours: OpenHoursDocument[];
   /** Its name. */
   name: string;
+  /** Follows the operator's national calendar: closed on its holidays, and open with Monday's hours on its make-up workdays. `special_days` take precedence. */
+  national_calendar?: boolean;
   /** Dates on which the usual week does not hold. Of two that hold a date the first one counts. */
   special_days?: SpecialDaysDocument[];
   /** For people. */
@@ -3514,12 +3581,20 @@ export interface TrunkCounts {
 export interface TrunkDocument {
   /** Further addresses or CIDR ranges that may send inbound calls, besides `uri`. */
   accept_from?: string[];
+  /** The form of the caller ID, with the values of `number_format`. Default: `e164` if `number_format` is, otherwise `national`. */
+  caller_format?: "national" | "e164" | {
+    prefix: string;
+  };
   /** Codecs to offer, best first; absent: pcma, pcmu. */
   codecs?: Array<"pcma" | "pcmu">;
+  /** The SIP domain in the Request-URI, To and the registration, as IMS lines need it. It is never resolved: messages go to `uri`. */
+  domain?: string;
   /** Whether calls may take it; absent: yes. */
   enabled?: boolean;
-  /** The domain of From and of the identity header; absent: our own address. */
+  /** The domain of From and of the identity header. Default: `domain`, otherwise our address. */
   from_domain?: string;
+  /** The From user, in place of the caller ID. The identity header keeps the caller ID. */
+  from_user?: string;
   /** The area code (`010`) outside of which mobiles are dialled with a 0 in front. */
   home_area?: string;
   /** The header that carries the caller's number besides From; absent: P-Asserted-Identity. */
@@ -3528,6 +3603,8 @@ export interface TrunkDocument {
   max_calls?: number;
   /** New calls a second; absent: no limit. */
   max_cps?: number;
+  /** Addresses or CIDR ranges that may send media, besides those of the SDP and the trunk. */
+  media_from?: string[];
   /** Its name, by which caller IDs refer to it. */
   name: string;
   /** How it wants numbers; absent: plain national. */
@@ -3547,14 +3624,20 @@ export interface TrunkDocument {
   register_expires_s?: number;
   /** The user part of the address that is registered; absent: `username`. */
   register_user?: string;
+  /** Follows media whose source changes without a re-INVITE, as behind NAT. Default: false. */
+  relatch?: boolean;
   /** Whether provisional responses are acknowledged (RFC 3262); absent: where the peer asks for it. */
   reliable?: "off" | "supported" | "required";
   /** Session timers (RFC 4028); absent: half an hour, refreshed as the peer likes. */
   session_timer?: "off" | SessionIntervalsDocument;
+  /** SRTP with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off. */
+  srtp?: "off" | "optional" | "required";
   /** Whose certificates are believed; only for `transport=tls`. Absent: those that the system trusts. */
   tls?: TlsDocument;
   /** Where it is. */
   uri: string;
+  /** Adds `;user=phone` to the Request-URI, To, From and the identity header. Default: false. */
+  user_phone?: boolean;
   /** The digest user that answers its challenges. */
   username?: string;
 }
@@ -3962,6 +4045,8 @@ export interface ConversationRecordCallback {
     from?: string;
     /** Addition. */
     hangupReason?: string;
+    /** Addition: `1` if the call was answered but no media arrived from this party; otherwise left out. */
+    noMedia?: string;
     /** Addition: the queue that it came through; a click comes through none. */
     queue?: string;
     /** The first ringing. */

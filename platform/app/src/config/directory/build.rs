@@ -8,8 +8,8 @@ use super::{
 };
 use crate::config::documents::{
     AccountDoc, AccountStatus, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, CodecName,
-    IdentityName, Limits, MediaDoc, ReliableName, ResourceKind, Role, RouteDoc, SecretName, SrtpName,
-    TrunkDoc, UserDoc,
+    IdentityName, Limits, MediaDoc, ReliableName, ResourceKind, Role, RouteDoc, SecretName,
+    SrtpName, TrunkDoc, UserDoc,
 };
 use crate::config::stored::{StoredDoc, StoredSecret, seal_place};
 use crate::secrets::{Keyring, Plain, TokenHash, WebhookSecret};

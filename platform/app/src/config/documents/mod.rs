@@ -58,7 +58,9 @@ pub use scalar::{
 };
 pub use schedule::{Hours, OpenHours, ScheduleDoc, SpecialDays, Weekday};
 pub use session_timer::{RefresherName, SessionIntervals, SessionTimerDoc};
-pub use trunk::{AreaCode, CodecName, IdentityName, RegisterUser, ReliableName, SrtpName, TrunkDoc};
+pub use trunk::{
+    AreaCode, CodecName, IdentityName, RegisterUser, ReliableName, SrtpName, TrunkDoc,
+};
 pub use trunk_tls::{Authorities, CertificateFingerprint, TlsDoc};
 pub use trunk_uri::{FromDomain, TrunkTransport, TrunkUri};
 pub(crate) use user::unfit_password;

@@ -125,7 +125,7 @@ impl Settings {
             let problem = format!("expected 1 to 1000000, found {found}");
             return Some((field("sip", "flood").key(key), problem));
         }
-        let numbers: [(&str, &str, u64, u64, u64); 28] = [
+        let numbers: [(&str, &str, u64, u64, u64); 30] = [
             ("rtp", "silence_s", self.rtp.silence_s.into(), 2, 3_600),
             ("callbacks", "max_in_flight", self.callbacks.max_in_flight.into(), 1, 100_000),
             (

@@ -176,7 +176,11 @@ pub enum AgentEvent {
     Conference,
     /// The other agent has left the conference, so this one controls the call.
     Control,
-    Supervise { mode: Supervision, state: &'static str, agent: Name },
+    Supervise {
+        mode: Supervision,
+        state: &'static str,
+        agent: Name,
+    },
 }
 
 /// The call-specific part of a published call event.

@@ -2,6 +2,8 @@
 
 mod simulation;
 
+use std::collections::BTreeMap;
+
 use poem::web::Data;
 use poem_openapi::param::{Header, Path};
 use poem_openapi::payload::Json;
@@ -63,7 +65,7 @@ struct FlowRollback {
 #[oai(deny_unknown_fields)]
 struct FlowDraft {
     /// A `FlowDocument`, which may be invalid.
-    document: Value,
+    document: BTreeMap<String, Value>,
 }
 
 /// An invalid field of a flow.
@@ -149,7 +151,8 @@ impl FlowsApi {
         app: Data<&App>,
         body: JsonBody<FlowDraft, BODY_BYTES>,
     ) -> Result<Json<FlowValidation>, Problem> {
-        let problems = ivr::validate(&app, &caller.0, body.0.document).await?.into_iter();
+        let problems =
+            ivr::validate(&app, &caller.0, Value::from_iter(body.0.document)).await?.into_iter();
         let problems =
             problems.map(|ivr::Problem { field, message }| FlowProblem { field, message });
         Ok(Json(FlowValidation { problems: problems.collect() }))

@@ -142,7 +142,11 @@ fn a_redirect_is_followed_only_within_the_trunk_and_for_the_same_number() {
         line.respond("INVITE", if has_rung { 180 } else { 100 }, "", "");
         redirect(&mut line, contact);
         let invites = line.sent("INVITE ");
-        assert_eq!(invites.get(1).and_then(|invite| invite.split(' ').nth(1)), followed, "{contact}");
+        assert_eq!(
+            invites.get(1).and_then(|invite| invite.split(' ').nth(1)),
+            followed,
+            "{contact}"
+        );
         assert_eq!(line.ended().len(), usize::from(followed.is_none()), "{contact}");
     }
     let mut line = Line::dial(Transport::Udp);

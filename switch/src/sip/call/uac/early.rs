@@ -65,7 +65,14 @@ impl Early {
 
     fn new(dialog: Dialog) -> Self {
         let peer = PeerSide::default();
-        Self { dialog, peer, agreement: None, is_settled: false, described: String::new(), prack: None }
+        Self {
+            dialog,
+            peer,
+            agreement: None,
+            is_settled: false,
+            described: String::new(),
+            prack: None,
+        }
     }
 
     pub(in crate::sip::call) fn deadline(&self) -> Option<Instant> {

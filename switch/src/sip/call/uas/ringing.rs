@@ -61,7 +61,9 @@ impl Ringing {
 impl Call {
     /// Makes a new call the inbound call of `server`, which may be cancelled already.
     pub(crate) fn accept(&mut self, mut server: InviteServer, now: Instant, out: &mut Vec<Output>) {
-        if let Err(status) = screen(server.request(), self.invite.session_timer, self.session.srtp_mode()) {
+        if let Err(status) =
+            screen(server.request(), self.invite.session_timer, self.session.srtp_mode())
+        {
             server.refuse(&status, Termination::new(TerminationKind::Rejected), now, out);
         }
         self.received = Some(server.finished());

@@ -56,7 +56,7 @@ pub(crate) fn screen(invite: &Message, timer: SessionTimer, srtp: SrtpMode) -> R
         Some(offer) => {
             let unbound = SocketAddr::from(([0; 4], 0));
             let session = Session::new(0, unbound, vec![Codec::Pcma, Codec::Pcmu]);
- take_offer(offer, &mut session.with_srtp(srtp))?;
+            take_offer(offer, &mut session.with_srtp(srtp))?;
         }
         None if invite.body().is_empty() => {}
         None => return Err(Status::new(415).with("Accept", "application/sdp")),

@@ -38,7 +38,7 @@ fn record(n: u32) -> CdrObject {
             sip_code: Some(200),
             agent: None,
             queue: None,
- no_media: false,
+            no_media: false,
         }],
         zone: chrono_tz::Asia::Shanghai,
     })
