@@ -315,7 +315,10 @@ mod tests {
                 }),
             ),
             ("m=video 6000 RTP/AVP 31\r\nm=audio 4000 RTP/AVP 8", Ok(plain)),
-            ("m=audio 4000 RTP/AVP 97\r\na=rtpmap:97 PCMA/8000", Ok(plain)),
+            (
+                "m=audio 4000 RTP/AVP 97\r\na=rtpmap:97 PCMA/8000",
+                Ok(Agreement { dynamic_type: Some(97), ..plain }),
+            ),
             ("m=audio 4000 RTP/AVP 97 8\r\na=rtpmap:97 PCMA/16000", Ok(plain)),
             ("m=audio 0 RTP/AVP 8", Err(Unusable::NoAudio)),
             ("m=audio 4000 RTP/SAVP 8", Err(Unusable::NoAudio)),

@@ -122,7 +122,7 @@ async fn an_endpoint_that_fails_for_days_is_disabled_with_an_alarm() {
     for (id, later_ms) in [("old", 0), ("new", 6 * DAY_MS)] {
         world.clock.set(LONG_AGO.plus_ms(later_ms));
         world.cause(vec![world.event(id, &receiver.url())]).await;
-        for count in 1..=8 {
+        for count in 1..=10 {
             let (delivery, _) = world.attempts(id, count).await;
             if delivery.state == DeliveryState::Pending {
                 world.clock.set(delivery.next_at);

@@ -205,7 +205,7 @@ fn resembles_phone(text: &str) -> bool {
     let national = digits.strip_prefix("86").unwrap_or(&digits);
     // 17 and 18 digits are an identity card number.
     (national.starts_with(['0', '1']) && matches!(national.len(), 10..=16 | 19..))
-        || Number::parse_dialable(&digits) == Err(NumberError::MissingZero)
+        || (digits == text && Number::parse_dialable(text) == Err(NumberError::MissingZero))
 }
 
 #[cfg(test)]

@@ -13,8 +13,8 @@ set: agents
 accounts:
   - sid: abcdefghijklmnopqrstuvwxyz012345
     agents:
-      - { number: "2001", phone: sip, user: agent@example.com }
-      - { number: "2002", phone: sip, user: admin@example.com }
+      - { number: "2001", phone: sip, sip_password: desk-phone-password, user: agent@example.com }
+      - { number: "2002", phone: sip, sip_password: desk-phone-password, user: admin@example.com }
 "#;
 
 #[tokio::test]

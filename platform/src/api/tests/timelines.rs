@@ -123,11 +123,11 @@ async fn a_stream_ends_with_its_session() {
     let follow =
         format!("/api/v1/conversations/{}/events", sent.body["requestid"].as_str().unwrap());
     let bearer = world.bearer(OWNER).await;
-    // Asked after the stream, which is let in before anything of it waits.
-    let end = world.ask(Method::DELETE, "/api/v1/sessions/current", &bearer, Value::Null);
-    let (got, _) = tokio::join!(world.ask(Method::GET, &follow, &bearer, Value::Null), end);
-    let told = events(&got.text);
-    let last = told.last().unwrap_or_else(|| panic!("{}", got.text));
+    let stream = world.follow(&follow, &bearer).await;
+    world.ask(Method::DELETE, "/api/v1/sessions/current", &bearer, Value::Null).await;
+    let text = stream.into_string().await.unwrap();
+    let told = events(&text);
+    let last = told.last().unwrap_or_else(|| panic!("{text}"));
     assert_eq!(
         (last.0.as_str(), &last.1["detail"]["reason"]),
         ("end", &json!("credential_revoked"))

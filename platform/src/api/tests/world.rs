@@ -217,6 +217,11 @@ impl World {
         Got { status, headers, text, body }
     }
 
+    /// Opens an event stream, and returns its unread body.
+    pub(crate) async fn follow(&self, path: &str, authorization: &str) -> poem::Body {
+        self.client.get(path).header("authorization", authorization).send().await.0.into_body()
+    }
+
     /// A GET of what is no text: its media type and its bytes.
     pub(crate) async fn bytes(&self, path: &str, headers: &[(&str, &[u8])]) -> (String, Vec<u8>) {
         let mut request = self.client.request(Method::GET, path);
