@@ -175,131 +175,131 @@ error_codes! {
     // 10xxx: who asks
     10001 UNAUTHORIZED "unauthorized" -1 401 Client
         "鉴权失败：缺少 Authorization 头，或账号与令牌不匹配"
-        "The Authorization header is missing, or account and token do not match"
+        "The Authorization header is missing or the credentials are invalid"
         "使用 Basic 鉴权：Base64(AccountSid:AccountToken)"
-        "Send Basic authorization: Base64 of AccountSid:AccountToken";
+        "Use Basic authentication with the Base64 of AccountSid:AccountToken";
     10002 ACCOUNT_MISMATCH "account_mismatch" -1 403 Client
         "请求路径中的账号与鉴权账号不一致"
-        "The account in the path is not the one that was authorized"
+        "The account in the path does not match the credentials"
         "路径中的 AccountSid 必须与鉴权所用的账号相同"
-        "Use the same AccountSid in the path and in the authorization";
+        "Use the same AccountSid in the path and in the Authorization header";
     10003 ACCOUNT_SUSPENDED "account_suspended" -1 403 TenantConfiguration
         "账号已停用"
         "The account is suspended"
         "请联系平台运营方恢复账号"
-        "Ask the operator of the platform to reinstate the account";
+        "Ask the platform operator to reactivate the account";
     10004 SCOPE_MISSING "scope_missing" -1 403 Client
         "该凭证没有此操作的权限"
-        "The credential does not have the scope that this operation needs"
+        "The credential lacks the required scope"
         "换用具有相应权限的密钥或账号令牌"
-        "Use an API key with that scope, or the account token";
+        "Use an API key with the required scope, or the account token";
     10005 TOKEN_EXPIRED "token_expired" -1 401 Client
         "浏览器令牌已过期"
         "The browser token has expired"
         "由后端重新签发令牌"
-        "Have your back end mint another one";
+        "Create a new token from your backend";
     10006 ORIGIN_NOT_ALLOWED "origin_not_allowed" -1 403 TenantConfiguration
         "该应用不允许来自此网页来源的请求"
-        "The application takes no requests from pages of this origin"
+        "The application does not allow this origin"
         "在应用的 origins 中加入该来源"
-        "Add the origin to the application's origins";
+        "Add the origin to the application's allowed origins";
     10007 LINK_INVALID "link_invalid" -1 403 Client
         "链接签名不正确"
-        "The link's signature does not fit it"
+        "The link signature is invalid"
         "使用话单中的完整链接，不要改动"
-        "Use the whole link of the call record, unchanged";
+        "Use the complete link from the call record, unmodified";
     10008 LINK_EXPIRED "link_expired" -1 410 Client
         "链接已过期"
         "The link has expired"
         "通过接口查询录音，获取新的链接"
-        "Read the recording by the API: it has a fresh link";
+        "Get the recording through the API to obtain a new link";
     10009 SIGN_IN_REFUSED "sign_in_refused" -1 401 Client
         "邮箱、密码或验证码不正确"
-        "E-mail, password or code is not right"
+        "Incorrect email, password or verification code"
         "检查后重试；忘记密码时在登录页申请重置链接，或请管理员发送"
-        "Check them and try again; who forgot the password asks for a link to set another on the sign-in page, or an admin";
+        "Try again. To reset your password, use the sign-in page or ask an administrator";
     10010 SECOND_FACTOR_REQUIRED "second_factor_required" -1 401 Client
         "需要两步验证码"
-        "The account's second factor is needed"
+        "A two-factor authentication code is required"
         "连同验证器应用中的六位验证码再次登录"
-        "Sign in again with the six digits of the authenticator app as code";
+        "Sign in again with the six-digit code from your authenticator app";
     10011 TOO_MANY_SIGN_INS "too_many_sign_ins" -1 429 Client
         "登录尝试过于频繁"
-        "There were too many attempts to sign in"
+        "Too many sign-in attempts"
         "按 Retry-After 稍后重试"
-        "Try again after the time in Retry-After";
+        "Retry after the delay in Retry-After";
     10012 CHOOSE_ACCOUNT "choose_account" -1 409 Client
         "该邮箱属于多个账号"
-        "The address is a user of several accounts"
+        "The email address belongs to several accounts"
         "在 account 中指明其中一个"
-        "Name one of them in account";
+        "Specify one of them in the account field";
     10013 SESSION_ENDED "session_ended" -1 401 Client
         "登录已过期或已结束"
-        "The access token has expired, or the session is over"
+        "The access token or session has expired or ended"
         "刷新令牌；仍失败时重新登录"
-        "Refresh the session; where that fails too, sign in again";
+        "Refresh the session. If that fails, sign in again";
     10014 FOREIGN_PAGE "foreign_page" -1 403 Client
-        "请求来自其他网站的页面"
-        "The request comes from a page of another site"
-        "从控制台自身的页面发起请求"
-        "Send it from the console's own pages";
+        "已拒绝跨站请求"
+        "Cross-site request rejected"
+        "请从控制台发起请求"
+        "Send the request from the console";
     10015 LAST_ADMIN "last_admin" -1 409 Client
         "账号至少需要保留一名所有者或用户管理员"
-        "The account would be left without an owner, or without anybody who manages its users"
+        "The account must keep an owner and a user administrator"
         "先让其他用户担任该角色"
-        "Give somebody else that role first";
+        "Assign the role to another user first";
     10016 INVITATION_INVALID "invitation_invalid" -1 410 Client
         "链接无效、已使用或已过期"
-        "The link is not valid, was used, or has expired"
+        "The link is invalid, already used or expired"
         "请管理员重新发送链接"
-        "Ask whoever sent it for another one";
+        "Ask the sender for a new link";
     10017 PROVIDER_REFUSED "provider_refused" -1 401 Client
-        "单点登录未能确认身份"
-        "The sign-in provider did not say who this is, or it is nobody here"
+        "单点登录失败，或没有对应的用户"
+        "Single sign-on failed, or no user matches this identity"
         "重新登录；仍失败时请管理员邀请该邮箱"
-        "Sign in again; where that fails too, have an admin invite the address";
+        "Sign in again. If that fails, ask an administrator to invite your email address";
     10018 PROVIDER_UNREACHABLE "provider_unreachable" -1 502 TenantConfiguration
         "无法连接单点登录服务"
         "The sign-in provider cannot be reached"
         "稍后重试，或使用密码登录"
         "Try again later, or sign in with a password";
     10019 ADDRESS_NOT_ALLOWED "address_not_allowed" -1 403 TenantConfiguration
-        "该 API 密钥不允许从此地址使用"
-        "The API key may not be used from this address"
+        "该 API 密钥不允许从此 IP 地址使用"
+        "The API key is not allowed from this IP address"
         "从密钥 allowedAddresses 中的地址发起请求，或新建包含该地址的密钥"
-        "Send the request from one of the key's allowedAddresses, or mint a key that has the address";
+        "Use one of the key's allowedAddresses, or create a key that allows this address";
     10020 MAIL_NOT_SET_UP "mail_not_set_up" -1 404 Client
         "平台未启用邮件发送"
-        "The platform sends no mail"
-        "请管理员创建设置新密码的链接"
-        "Ask an admin for a link to set another password";
+        "Email delivery is not configured"
+        "请管理员创建密码重置链接"
+        "Ask an administrator for a password reset link";
 
     // 11xxx: the request's form
     11001 MALFORMED_JSON "malformed_json" -2 400 Client
         "请求体不是合法的 UTF-8 JSON 对象"
-        "The body is not a JSON object in UTF-8"
+        "The request body is not a valid UTF-8 JSON object"
         "按错误详情中的位置修正 JSON"
-        "Correct the JSON at the place that the detail names";
+        "Fix the JSON at the position given in the error detail";
     11002 BODY_TOO_LARGE "body_too_large" -2 413 Client
         "请求体过大"
-        "The body is too large"
+        "The request body is too large"
         "减小请求体，或拆分为多次请求"
-        "Send a smaller body, or several requests";
+        "Reduce the body size, or split it into several requests";
     11003 METHOD_NOT_ALLOWED "method_not_allowed" -4 405 Client
         "该路径不支持此 HTTP 方法"
-        "The path does not take this HTTP method"
+        "HTTP method not allowed"
         "按接口文档使用正确的方法"
-        "Use the method that the interface names";
+        "Use the method given in the API reference";
     11004 UNKNOWN_PATH "unknown_path" -4 404 Client
-        "没有这个接口路径"
-        "There is no such path"
+        "接口路径不存在"
+        "Unknown API path"
         "按接口文档检查路径"
-        "Check the path against the interface";
+        "Check the path against the API reference";
     11005 NOT_FOUND "not_found" -4 404 Client
         "对象不存在"
-        "There is no such object"
-        "检查标识是否正确、是否属于该账号"
-        "Check the identifier, and that it belongs to this account";
+        "Resource not found"
+        "检查 ID 是否正确、是否属于该账号"
+        "Check that the ID is correct and belongs to this account";
     11006 BAD_IDEMPOTENCY_KEY "bad_idempotency_key" -4 400 Client
         "Idempotency-Key 为空或超过 255 个字符"
         "The Idempotency-Key is empty or longer than 255 characters"
@@ -307,244 +307,244 @@ error_codes! {
         "Use a key of 1 to 255 characters";
     11007 IDEMPOTENCY_CONFLICT "idempotency_conflict" -4 422 Client
         "同一 Idempotency-Key 已用于内容不同的请求"
-        "The same Idempotency-Key was used with another request"
+        "The Idempotency-Key was already used for a different request"
         "重试时保持请求体不变，新请求使用新的键"
-        "Repeat the request unchanged, or take a new key for a new request";
+        "Retry with the same body, or use a new key for a new request";
     11008 IDEMPOTENCY_IN_PROGRESS "idempotency_in_progress" -4 409 Client
         "使用同一 Idempotency-Key 的请求仍在处理"
-        "A request with the same Idempotency-Key is still being handled"
+        "A request with the same Idempotency-Key is in progress"
         "稍后用相同的请求重试"
-        "Repeat the same request a little later";
+        "Retry the same request later";
     11009 CONFLICT "conflict" -4 409 Client
-        "对象已被他人修改"
-        "The object was changed by somebody else"
-        "重新读取对象后再修改"
-        "Read the object again and repeat the change";
+        "请求与对象的当前状态冲突"
+        "The request conflicts with the current state of the resource"
+        "刷新后按错误详情重试"
+        "Reload the resource, check the error detail and try again";
     11010 SIP_TRACE_NOT_KEPT "sip_trace_not_kept" -4 404 Client
         "该会话的 SIP 消息未保留"
-        "The SIP messages of this conversation were not kept"
+        "No SIP trace was stored for this conversation"
         "请平台运营方调整 sip_trace 设置，以便今后保留"
-        "Ask the operator to have the setting sip_trace keep those of later calls";
+        "Ask the platform operator to change the sip_trace setting for future calls";
     11020 MANY_CONVERSATIONS "many_conversations" -4 409 Client
         "该请求呼叫了多个号码，有多个会话"
-        "The request calls many numbers and has a conversation for each"
+        "The request has several conversations, one per number"
         "列出该请求的呼叫，再用其中一个的 callid 查询"
-        "List the request's calls, and ask with the callid of one of them";
+        "List the request's calls and query by callid";
     11030 ALREADY_EXISTS "already_exists" -4 409 Client
         "同名对象已存在"
-        "There is an object of this name already"
-        "换用其他名称；要替换则去掉 If-None-Match"
-        "Take another name; to replace the object, leave If-None-Match out";
+        "A resource with this name already exists"
+        "换用其他名称，或修改已有对象"
+        "Choose another name, or update the existing resource";
     11031 RESOURCE_IN_USE "resource_in_use" -4 409 Client
         "其他配置仍在引用该对象"
-        "Other settings refer to this object"
+        "The resource is in use"
         "先修改错误详情中列出的配置，再删除"
-        "Change what the detail names first, then delete it";
+        "Remove the references listed in the error detail, then delete it";
     11032 OPERATORS_SETTING "operators_setting" -4 403 Client
         "该设置只能由平台运营方修改"
-        "Only the operator of the platform changes this setting"
+        "Only the platform operator can change this setting"
         "保持原值，或请平台运营方修改"
-        "Leave it as it is, or ask the operator";
+        "Keep the current value, or contact the platform operator";
     11050 NO_WORKERS "no_workers" -4 503 Platform
         "该数据库上尚未运行过后台作业进程"
-        "No process with the role workers has been started on this database yet"
+        "No worker process has been started on this database"
         "启动一个带 workers 角色的进程（--roles workers）后重试"
-        "Start a process with the role workers (--roles workers), then try again";
+        "Start a process with --roles workers, then retry";
 
     // 12xxx: its fields
     12001 MISSING_PARAMETER "missing_parameter" -4 400 Client
         "缺少必要参数"
         "A required field is missing"
         "补充错误详情中指出的字段"
-        "Add the field that the detail names";
+        "Add the field named in the error detail";
     12002 BAD_PARAMETER "bad_parameter" -4 400 Client
         "参数取值不正确"
-        "A field has a value that is not taken"
+        "Invalid field value"
         "按错误详情中的要求修正字段"
-        "Correct the field as the detail says";
+        "Correct the field as described in the error detail";
     12003 MISSING_APPLICATION "missing_application" -3 400 Client
         "缺少 appid"
         "The appid is missing"
-        "填写应用的编号 appid"
-        "Give the application's appid";
+        "填写应用的 appid"
+        "Provide the application's appid";
     12004 UNKNOWN_APPLICATION "unknown_application" -3 404 Client
         "appid 不存在或不属于该账号"
-        "The account has no application with this appid"
+        "Application not found in this account"
         "检查 appid"
         "Check the appid";
     12005 BAD_NUMBER "bad_number" -4 400 Client
         "电话号码不正确"
-        "A telephone number is not well-formed"
+        "Invalid phone number"
         "填写手机号，或带区号的固定电话"
-        "Give a mobile number, or a landline with its area code";
+        "Use a mobile number, or a landline number with its area code";
     12006 NO_VALID_NUMBER "no_valid_number" -4 400 Client
-        "to 中没有一个有效号码"
-        "None of the numbers in `to` is well-formed"
+        "to 中没有有效号码"
+        "`to` contains no valid number"
         "检查号码及分隔符（逗号、顿号、分号或换行）"
-        "Check the numbers and the separators (commas, semicolons or line ends)";
+        "Check the numbers and separators (commas, semicolons or line breaks)";
     12007 RANGE_NOT_SATISFIABLE "range_not_satisfiable" -4 416 Client
         "请求的字节范围超出文件长度"
-        "The range of bytes that was asked for lies beyond the file's end"
+        "The requested byte range is beyond the end of the file"
         "按 Content-Range 中的长度请求"
-        "Ask within the length that Content-Range gives";
+        "Request a range within the length given in Content-Range";
     12020 UNKNOWN_REFERENCE "unknown_reference" -4 422 Client
         "配置引用了不存在的对象"
-        "A document refers to something that is not there"
+        "A referenced resource does not exist"
         "先创建被引用的对象，或改正名称"
-        "Make what it refers to first, or correct the name";
+        "Create the referenced resource first, or correct the name";
 
     // 13xxx: audio and what is to be spoken
     13001 UNKNOWN_MEDIA "unknown_media" -4 404 Client
-        "应用的媒体库中没有这个语音文件"
-        "The application's media library has no voice file of this name"
+        "该应用下不存在此语音文件"
+        "Audio file not found in the application's media library"
         "先上传语音文件，或改正文件名"
-        "Add the file to the media library, or correct its name";
+        "Upload the audio file, or correct its name";
     13002 MEDIA_UNUSABLE "media_unusable" -4 422 TenantConfiguration
         "语音文件无法播放"
-        "The voice file cannot be played"
+        "The audio file cannot be played"
         "按错误详情换用 WAV、MP3、M4A（AAC）、Ogg Vorbis 或 FLAC 文件"
-        "Use a WAV, MP3, M4A (AAC), Ogg Vorbis or FLAC file, as the detail says";
+        "Check the error detail and use a WAV, MP3, M4A (AAC), Ogg Vorbis or FLAC file";
     13003 UNSPEAKABLE "unspeakable" -4 400 Client
         "内容与其类型不符，无法播报"
-        "A content does not fit its type and cannot be spoken"
+        "The content does not match its type and cannot be spoken"
         "按错误详情中的格式修正内容"
-        "Correct the content as the detail says";
+        "Correct the content as described in the error detail";
     13004 MEDIA_IN_USE "media_in_use" -4 409 Client
-        "语音文件正被等待或进行中的呼叫使用"
-        "The voice file is played by calls that wait or run"
+        "语音文件正被排队中或进行中的呼叫使用"
+        "The audio file is in use by queued or active calls"
         "待错误详情中列出的请求结束后再删除"
-        "Delete it when the requests that the detail names are over";
+        "Delete it after the requests listed in the error detail finish";
     13005 MEDIA_EXISTS "media_exists" -4 409 Client
-        "媒体库中已有同名语音文件"
-        "The media library has a voice file of this name already"
-        "换用其他名称；要替换则去掉 If-None-Match"
-        "Take another name; to replace the file, leave If-None-Match out";
+        "已有同名语音文件"
+        "An audio file with this name already exists"
+        "换用其他名称，或替换已有文件"
+        "Choose another name, or replace the existing file";
     13006 RECORDING_DELETED "recording_deleted" -4 410 Client
         "录音已超过保存期限，文件已删除"
-        "The recording's file was deleted when its time was over"
+        "The recording was deleted after its retention period"
         "在保存期限内下载；期限由应用的 recording_keep_days 决定"
-        "Download recordings in time; the application's recording_keep_days says how long they are kept";
+        "Download recordings within the retention period set by the application's recording_keep_days";
     13007 RECORDING_NOT_READY "recording_not_ready" -4 404 Client
         "录音尚未完成，或没有文件"
-        "The recording is still being made, or there is no file of it"
+        "The recording is not finished or has no file"
         "通话结束后再下载"
-        "Download it when the call is over";
+        "Download it after the call ends";
     13010 EXPORT_NOT_READY "export_not_ready" -4 409 Client
         "导出尚未完成，或没有文件"
-        "The export is not finished, or there is no file of it"
+        "The export is not finished or has no file"
         "待其 state 为 ready 后再下载"
         "Download it when its state is ready";
     13011 EXPORT_DELETED "export_deleted" -4 410 Client
         "导出文件已超过保存期限，已删除"
-        "The export's file was deleted when its time was over"
+        "The export was deleted after its retention period"
         "重新导出，并在保存期限内下载"
-        "Order it again, and download it in time";
+        "Create a new export and download it before it expires";
     13012 NO_CDR_URL "no_cdr_url" -4 409 TenantConfiguration
         "应用没有配置话单推送地址 cdr_url"
-        "The application has no cdr_url to push call records to"
+        "The application has no CDR callback URL"
         "在应用配置中填写 cdr_url"
-        "Give the application a cdr_url";
+        "Set the application's cdr_url";
 
     // 20xxx: refused by a rule of the gate
     20001 CALLER_ID_NOT_OWNED "caller_id_not_owned" -5 403 Client
         "from 不是该账号的号码"
         "The caller ID in `from` does not belong to the account"
         "使用账号名下的号码，或省略 from"
-        "Use a number of the account, or leave `from` out";
+        "Use one of the account's caller IDs, or omit `from`";
     20002 CALLER_ID_NOT_FOR_APPLICATION "caller_id_not_for_application" -5 403 TenantConfiguration
-        "该应用不允许使用此显号"
-        "The application may not show this caller ID"
+        "该应用不允许使用此显示号码"
+        "The application is not allowed to use this caller ID"
         "在号码配置中为该应用开放此号码"
-        "Open the caller ID for this application";
+        "Assign the caller ID to this application";
     20003 NO_CALLER_ID "no_caller_id" -5 403 TenantConfiguration
-        "该应用没有可用的显号"
-        "The application has no caller ID that it may show"
+        "该应用没有可用的显示号码"
+        "The application has no available caller ID"
         "为账号配置号码并对该应用开放"
-        "Give the account a caller ID and open it for this application";
+        "Add a caller ID to the account and assign it to this application";
     20004 DESTINATION_NOT_ALLOWED "destination_not_allowed" -5 403 TenantConfiguration
         "不允许呼叫此类号码"
-        "Calls to numbers of this class are not open"
-        "申请开通该类目的号码"
-        "Ask the operator to open this class of destinations";
+        "Calls to this destination class are not allowed"
+        "请平台运营方开通此类号码"
+        "Ask the platform operator to enable this destination class";
     20005 EMERGENCY_NUMBER "emergency_number" -5 403 Client
-        "紧急号码一律不呼叫"
-        "Emergency numbers are never called"
+        "禁止呼叫紧急号码"
+        "Emergency numbers cannot be called"
         "去掉该号码"
         "Remove the number";
     20006 NO_TRUNK "no_trunk" -5 403 TenantConfiguration
-        "显号没有配置线路"
+        "显示号码没有配置线路"
         "The caller ID has no trunk"
         "为该号码配置至少一条线路"
-        "Give the caller ID at least one trunk";
+        "Assign at least one trunk to the caller ID";
     20007 ROUTE_WITHOUT_TRUNK "route_without_trunk" -5 403 TenantConfiguration
-        "被叫号码的路由中没有该显号可用的线路"
-        "The route of the number called has no trunk that carries the caller ID"
-        "换用其他显号，或请平台运营方调整路由"
-        "Use another caller ID, or ask the operator to change the route";
+        "被叫号码的路由中没有该显示号码可用的线路"
+        "No trunk on the destination's route supports the caller ID"
+        "换用其他显示号码，或请平台运营方调整路由"
+        "Use another caller ID, or ask the platform operator to change the route";
     20008 DO_NOT_CALL "do_not_call" -5 403 Client
         "号码在该账号的免打扰名单中"
         "The number is on the account's do-not-call list"
         "去掉该号码；如对方已同意接听，先将其移出名单"
-        "Remove the number; if its owner agrees to be called, take it off the list first";
+        "Remove the number. If its owner has consented to calls, take it off the list first";
     20009 CALLEE_AT_LIMIT "callee_at_limit" -5 429 Client
         "该号码当日或本周的呼叫次数已达账号上限"
-        "The number has had as many calls as the account allows for a day or a week"
+        "The daily or weekly call limit for this number has been reached"
         "次日或下周再呼叫"
-        "Call it the next day or week";
+        "Retry the next day or week";
 
     // 21xxx: refused by a limit
     21001 ACCOUNT_AT_LIMIT "account_at_limit" -5 429 TenantConfiguration
         "账号已达并发上限"
-        "The account is at its limit of calls"
+        "The account's call limit has been reached"
         "稍后重试，或申请提高上限"
-        "Try again later, or ask for a higher limit";
+        "Try again later, or request a higher limit";
     21002 QUEUE_FULL "queue_full" -5 429 TenantConfiguration
         "排队已满"
-        "The queue of waiting calls is full"
+        "The call queue is full"
         "按 Retry-After 稍后重试"
-        "Try again after the time in Retry-After";
+        "Retry after the delay in Retry-After";
     21003 QUEUE_WAIT_EXPIRED "queue_wait_expired" -5 503 TenantConfiguration
         "排队等待超时，未发起呼叫"
-        "The call waited too long for a free line and was not placed"
+        "The call timed out waiting for a line and was not placed"
         "错峰发送，或申请提高上限"
-        "Spread the calls over time, or ask for a higher limit";
+        "Spread calls over time, or request a higher limit";
     21004 TRUNK_AT_LIMIT "trunk_at_limit" -5 429 Trunk
         "线路已达并发上限"
-        "The trunk is at its limit of calls"
+        "The trunk's call limit has been reached"
         "稍后重试，或申请增加线路"
-        "Try again later, or ask for more lines";
+        "Try again later, or request more lines";
     21005 TOO_MANY_STREAMS "too_many_streams" -5 429 Client
         "事件流数量已达上限"
         "Too many event streams are open"
         "关闭不再使用的事件流，或改为查询会话"
-        "Close streams that nobody reads, or read the conversation instead";
+        "Close unused streams, or poll the conversation instead";
     21010 TOO_MANY_EXPORTS "too_many_exports" -5 429 Client
         "未完成的导出或定时导出数量已达上限"
-        "Too many exports wait or run, or the account has too many schedules"
+        "Too many unfinished exports or export schedules"
         "待其中一些完成后再导出，或取消不需要的"
-        "Wait until some are finished, or cancel those that nobody needs";
+        "Wait for exports to finish, or cancel those you no longer need";
 
     // 22xxx: refused by a conversation's state
     22001 NOT_BRIDGED "not_bridged" -5 409 Client
         "双方尚未接通，不能加入第三方"
-        "The two parties are not connected yet: nobody can be added"
+        "A third party cannot be added before the call is connected"
         "待双方接通后再加入"
-        "Add the third party when the two are connected";
+        "Add the third party after both parties are connected";
     22002 ALREADY_THREE "already_three" -5 409 Client
         "会话已有三方"
-        "The conversation has three parties already"
+        "The conversation already has three parties"
         "待其中一方挂机后再加入"
-        "Add somebody when one of them has left";
+        "Wait until one party hangs up";
     22003 CONVERSATION_ENDED "conversation_ended" -5 409 Client
         "会话已结束"
-        "The conversation is over"
+        "The conversation has ended"
         "重新发起呼叫"
-        "Make a new call";
+        "Place a new call";
     22004 CONVERSATION_ELSEWHERE "conversation_elsewhere" -5 503 Platform
         "会话在其他节点上进行"
-        "The conversation runs on another node"
+        "The conversation is running on another node"
         "向发起该会话的节点发送请求"
-        "Send the request to the node that took the call";
+        "Send the request to the node that accepted the call";
     22010 AGENT_SIGNED_OFF "agent_signed_off" -5 409 Client
         "坐席未登入"
         "The agent is not signed in"
@@ -579,26 +579,26 @@ error_codes! {
     // 30xxx: the carriers
     30001 ALL_TRUNKS_DOWN "all_trunks_down" -6 503 Trunk
         "所有可用线路均已中断"
-        "Every trunk that may be used is down"
+        "All eligible trunks are down"
         "稍后重试；平台运营方已收到告警"
-        "Try again later; the operator has been alerted";
+        "Try again later. The platform operator has been alerted";
 
     // 50xxx: ourselves
     50001 OVERLOADED "overloaded" -5 503 Platform
         "平台繁忙"
         "The platform is overloaded"
         "按 Retry-After 稍后重试"
-        "Try again after the time in Retry-After";
+        "Retry after the delay in Retry-After";
     50002 DATABASE_UNAVAILABLE "database_unavailable" -5 503 Platform
         "平台存储暂不可用"
-        "The platform's database cannot be used at the moment"
+        "The database is temporarily unavailable"
         "稍后重试"
         "Try again later";
     50003 INTERNAL "internal" -5 500 Platform
         "平台内部错误"
-        "A fault inside the platform"
-        "请将请求编号告知平台运营方"
-        "Tell the operator the request id";
+        "Internal server error"
+        "请将请求 ID 提供给平台运营方"
+        "Give the request ID to the platform operator";
     50004 SHUTTING_DOWN "shutting_down" -5 503 Platform
         "节点正在停机"
         "The node is shutting down"
@@ -606,7 +606,7 @@ error_codes! {
         "Try again later";
     50005 RECORDING_STORE_UNAVAILABLE "recording_store_unavailable" -5 503 Platform
         "录音存储暂不可用"
-        "The store of recordings cannot be read at the moment"
+        "Recording storage is temporarily unavailable"
         "稍后重试"
         "Try again later";
 }
