@@ -8,9 +8,11 @@ use poem::{
 };
 use poem_openapi::error::{ParseParamError, ParsePathError};
 use yunling_app::{App, AppError};
+use yunling_domain::Lang;
 use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL, METHOD_NOT_ALLOWED, UNKNOWN_PATH};
 
 use super::admin::Problem;
+use super::language::problem_language;
 use super::{allowed_methods, ctc, voice};
 use crate::http::RequestId;
 
@@ -36,16 +38,17 @@ impl<E: Endpoint> Endpoint for Answering<E> {
         let surface = Surface::of(&path);
         let app = request.data::<App>().cloned();
         let id = request.data::<RequestId>().cloned().unwrap_or_default();
+        let lang = problem_language(request.headers());
         if names_nul(&request) {
             let refusal = AppError::new(BAD_PARAMETER)
                 .with_detail("the address holds %00: expected one without that character");
-            return Ok(surface.failure(app.as_ref(), &id, refusal));
+            return Ok(surface.failure(app.as_ref(), &id, lang, refusal));
         }
         match self.0.call(request).await {
             Ok(answer) => Ok(answer.into_response()),
             Err(error) if error.is_from_response() => Ok(error.into_response()),
             Err(error) => {
-                let mut answer = surface.failure(app.as_ref(), &id, refusal(&error));
+                let mut answer = surface.failure(app.as_ref(), &id, lang, refusal(&error));
                 if answer.status() == StatusCode::METHOD_NOT_ALLOWED
                     && let Some(methods) = allowed_methods::allow(&path)
                 {
@@ -79,11 +82,11 @@ impl Surface {
         }
     }
 
-    fn failure(self, app: Option<&App>, id: &RequestId, refusal: AppError) -> Response {
+    fn failure(self, app: Option<&App>, id: &RequestId, lang: Lang, refusal: AppError) -> Response {
         match (self, app) {
             (Self::ClickToCall, _) => ctc::failure(&refusal).into_response(),
             (Self::Voice, Some(app)) => voice::failure(app, &refusal).into_response(),
-            (Self::Voice | Self::Admin, _) => Problem(refusal).response(id),
+            (Self::Voice | Self::Admin, _) => Problem(refusal).response(id, lang),
         }
     }
 }

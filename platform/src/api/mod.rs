@@ -37,8 +37,10 @@ use poem::http::Uri;
 use poem::{Endpoint, EndpointExt as _, IntoEndpoint as _, IntoResponse as _, Response, Route};
 use poem_openapi::{OpenApi, OpenApiService};
 use yunling_app::{App, AppError};
+use yunling_domain::Lang;
 use yunling_domain::error_code::INTERNAL;
 
+pub(crate) use self::language::problem_language;
 pub(crate) use self::operator::OperatorToken;
 pub(crate) use self::route_names::route_name;
 pub(crate) use self::spec::spec;
@@ -77,14 +79,14 @@ pub(crate) fn mount(
 
 /// The answer to a request whose handling panicked, in the form of the surface that it was for: which
 /// exchange it was, and nothing else.
-pub(crate) fn internal_failure(app: &App, uri: &Uri, id: &RequestId) -> Response {
+pub(crate) fn internal_failure(app: &App, uri: &Uri, id: &RequestId, lang: Lang) -> Response {
     let refusal = AppError::new(INTERNAL);
     if soft_version::is_click_to_call(uri) {
         ctc::failure(&refusal).into_response()
     } else if soft_version::is_published(uri) {
         voice::failure(app, &refusal).into_response()
     } else {
-        admin::Problem(refusal).response(id)
+        admin::Problem(refusal).response(id, lang)
     }
 }
 

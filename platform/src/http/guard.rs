@@ -81,6 +81,7 @@ impl<E: Endpoint> Endpoint for Guarded<E> {
         let parent = request.header(trace_context::HEADER);
         trace_context::adopt(&span, parent);
         let uri = request.uri().clone();
+        let lang = api::problem_language(request.headers());
         let observation = Observation::begin(&request);
         let mut response = async {
             let handled = AssertUnwindSafe(self.inner.call(request)).catch_unwind().await;
@@ -88,7 +89,7 @@ impl<E: Endpoint> Endpoint for Guarded<E> {
                 Ok(Ok(answer)) => answer.into_response(),
                 Ok(Err(error)) => error.into_response(),
                 // The panic hook has logged what it was.
-                Err(_) => api::internal_failure(&self.app, &uri, &id),
+                Err(_) => api::internal_failure(&self.app, &uri, &id, lang),
             };
             observation.end(&response);
             tracing::debug!(status = response.status().as_u16(), "answered");

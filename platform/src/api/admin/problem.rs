@@ -9,7 +9,9 @@ use poem_openapi::registry::{MetaMediaType, MetaResponse, MetaResponses, Registr
 use poem_openapi::types::{ToJSON as _, Type as _};
 use poem_openapi::{ApiResponse, Object};
 use yunling_app::AppError;
+use yunling_domain::Lang;
 
+use crate::api::language::title;
 use crate::http::RequestId;
 
 const CONTENT_TYPE: &str = "application/problem+json";
@@ -25,7 +27,7 @@ struct Body {
     /// Where the catalogue explains it.
     #[oai(rename = "type")]
     kind: String,
-    /// What is wrong, as the catalogue says it.
+    /// The error's title: in Chinese if `Accept-Language` prefers it, otherwise in English.
     title: String,
     /// The HTTP status.
     status: u16,
@@ -50,19 +52,22 @@ struct Body {
 
 impl Problem {
     /// The answer.
-    pub(in crate::api) fn response(&self, id: &RequestId) -> Response {
+    pub(in crate::api) fn response(&self, id: &RequestId, lang: Lang) -> Response {
         let code = self.0.code;
         let status =
             StatusCode::from_u16(code.http_status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
         let inside = status.is_server_error();
         let docs = format!("/docs/errors#{}", code.name);
+        let title = title(code, lang);
+        // An error without its own detail repeats the English title.
+        let detail = if self.0.detail == code.en { title } else { self.0.detail.as_str() };
         let body = Body {
             kind: docs.clone(),
-            title: code.en.to_owned(),
+            title: title.to_owned(),
             status: status.as_u16(),
             code: code.name.to_owned(),
             error_code: format!("{:05}", code.number),
-            detail: (!inside).then(|| self.0.detail.clone()),
+            detail: (!inside).then(|| detail.to_owned()),
             field: self.0.field.clone().filter(|_| !inside),
             docs: (!inside).then_some(docs),
             request_id: id.to_string(),
@@ -72,6 +77,7 @@ impl Problem {
             .with_content_type(CONTENT_TYPE)
             .into_response();
         let headers = response.headers_mut();
+        headers.insert(header::VARY, header::HeaderValue::from_static("Accept-Language"));
         if let Some(seconds) = self.0.retry_after_s {
             headers.insert(header::RETRY_AFTER, seconds.into());
         }

@@ -8,6 +8,7 @@ use yunling_app::App;
 use yunling_app::accounts::sign_in;
 use yunling_app::accounts::sign_in::{AccountChoice, Answer, Opened, Wish};
 use yunling_app::secrets::Plain;
+use yunling_domain::Lang;
 use yunling_domain::error_code::CHOOSE_ACCOUNT;
 use yunling_store::sessions::Session;
 
@@ -18,6 +19,7 @@ use super::me::Me;
 use super::own_page::OwnPage;
 use super::query::shown;
 use super::refresh_cookie::{self, RefreshCookie};
+use crate::api::language::{ProblemLanguage, title};
 use crate::api::tags::Tags;
 
 /// As which the session of the one who asks may be named.
@@ -140,12 +142,12 @@ pub(super) fn signed_in(opened: &Opened) -> Json<SignedIn> {
     })
 }
 
-fn choices(accounts: Vec<AccountChoice>) -> Choices {
+fn choices(accounts: Vec<AccountChoice>, lang: Lang) -> Choices {
     let code = CHOOSE_ACCOUNT;
     let choice = |of: AccountChoice| Choice { sid: of.account.to_string(), name: of.name };
     Choices {
         kind: format!("/docs/errors#{}", code.name),
-        title: code.en.to_owned(),
+        title: title(code, lang).to_owned(),
         status: code.http_status,
         code: code.name.to_owned(),
         error_code: format!("{:05}", code.number),
@@ -185,6 +187,7 @@ impl SessionsApi {
         &self,
         page: OwnPage,
         app: Data<&App>,
+        lang: ProblemLanguage,
         body: JsonBody<Credentials>,
     ) -> Result<SignInAnswer, Problem> {
         let Credentials { email, password, code, account } = body.0;
@@ -193,7 +196,7 @@ impl SessionsApi {
             Answer::Opened(opened) => {
                 SignInAnswer::SignedIn(signed_in(&opened), refresh_cookie::kept(&app, &opened))
             }
-            Answer::Choose(accounts) => SignInAnswer::Choose(Json(choices(accounts))),
+            Answer::Choose(accounts) => SignInAnswer::Choose(Json(choices(accounts, lang.0))),
         })
     }
 

@@ -2,6 +2,7 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::json;
+use yunling_domain::error_code::{INTERNAL, UNKNOWN_PATH};
 
 use super::world::{World, notices, sample};
 
@@ -52,6 +53,34 @@ async fn what_nobody_serves_is_a_404_problem() {
             "{path}"
         );
     }
+}
+
+#[tokio::test]
+async fn problem_titles_follow_accept_language() {
+    let world = World::open().await;
+    let (zh, en) = (UNKNOWN_PATH.zh, UNKNOWN_PATH.en);
+    for (wanted, title) in [
+        ("zh", zh),
+        ("ZH-cn,zh;q=0.9,en;q=0.8", zh),
+        ("fr, en;q=0.5, zh-TW; q=0.8", zh),
+        ("en-US,zh;q=0.9", en),
+        ("zh;q=0", en),
+        ("zh;q=x", en),
+        ("fr", en),
+        ("*", en),
+    ] {
+        let headers = [("accept-language", wanted.as_bytes())];
+        let got = world.send(Method::GET, "/api/v1/nothing", &headers, Vec::new()).await;
+        assert_eq!(got.body["title"], title, "{wanted}");
+        assert_eq!(got.body["detail"], title, "{wanted}");
+        assert_eq!(got.body["code"], "unknown_path", "{wanted}");
+        assert_eq!(got.header("vary"), Some("Accept-Language"), "{wanted}");
+    }
+    assert_eq!(world.read("/api/v1/nothing").await.body["title"], en);
+
+    let headers = [("accept-language", "zh".as_bytes())];
+    let got = world.send(Method::GET, "/panics", &headers, Vec::new()).await;
+    assert_eq!(got.body["title"], INTERNAL.zh);
 }
 
 #[tokio::test]
