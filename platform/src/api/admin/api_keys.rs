@@ -175,12 +175,12 @@ pub(super) struct ApiKeysApi;
 
 #[OpenApi]
 impl ApiKeysApi {
-    /// Mint an API key
+    /// Create an API key
     ///
-    /// It works as the Basic password of its account on the published surface, and as a bearer here.
-    /// Needs the scope `keys:manage`, and every scope that the new key is to have; a key that is bound to
-    /// addresses mints only such as are bound to them too. An account has at most 100 keys that are not
-    /// revoked.
+    /// Use the key as the account's Basic password on the published API, or as a bearer token on the
+    /// admin API. An account can have at most 100 unrevoked keys. Requires the `keys:manage` scope and
+    /// every scope that the new key is given. A key restricted to IP addresses can only create keys
+    /// that are also restricted to them.
     #[oai(
         path = "/api/v1/api-keys",
         method = "post",
@@ -209,7 +209,7 @@ impl ApiKeysApi {
 
     /// List API keys
     ///
-    /// Without their secrets. Needs the scope `keys:manage`.
+    /// Secrets are not returned. Requires the `keys:manage` scope.
     #[oai(
         path = "/api/v1/api-keys",
         method = "get",
@@ -237,8 +237,8 @@ impl ApiKeysApi {
 
     /// Revoke an API key
     ///
-    /// From now on it authenticates nobody. A second time changes nothing. Needs the scope
-    /// `keys:manage`.
+    /// The key stops working immediately. Repeating the request has no effect. Requires the
+    /// `keys:manage` scope.
     #[oai(
         path = "/api/v1/api-keys/:keyId",
         method = "delete",

@@ -95,9 +95,9 @@ pub(super) struct ApplyApi;
 impl ApplyApi {
     /// Apply resource documents
     ///
-    /// A three-way merge between what a file set applied last, what is stored, and what its files say
-    /// now: an unchanged file does nothing, what was changed elsewhere stays, a field changed on both
-    /// sides is a conflict. Needs the operator's token.
+    /// Performs a three-way merge of the file set's last applied state, the stored state and the
+    /// current files. An unchanged file has no effect, changes made elsewhere are kept, and a field
+    /// changed on both sides is a conflict. Requires the operator token.
     #[oai(
         path = "/api/v1/apply",
         method = "post",

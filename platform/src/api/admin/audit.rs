@@ -82,10 +82,10 @@ pub(super) struct AuditApi;
 
 #[OpenApi]
 impl AuditApi {
-    /// List changes
+    /// List audit log entries
     ///
-    /// Who changed what in the account, newest first. Conditions are joined by "and". Needs the scope
-    /// `audit:read`.
+    /// Returns the changes made in the account, newest first. Filters are combined with AND. Requires
+    /// the `audit:read` scope.
     #[oai(path = "/api/v1/audit", method = "get", operation_id = "listAudit", tag = "Tags::Audit")]
     #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     async fn list_audit(
@@ -114,10 +114,10 @@ impl AuditApi {
         Ok(Json(AuditPage::of(found, AuditEntry::of)))
     }
 
-    /// List changes as the operator
+    /// List audit log entries as the operator
     ///
-    /// Who changed what in every account and in the platform itself, newest first. For the platform's
-    /// operator.
+    /// Returns the changes made in all accounts and in the platform itself, newest first. For platform
+    /// operators only.
     #[oai(
         path = "/api/v1/system/audit",
         method = "get",

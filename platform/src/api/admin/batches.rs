@@ -116,8 +116,8 @@ pub(super) struct BatchesApi;
 impl BatchesApi {
     /// List batches
     ///
-    /// The account's batches, newest first, page by page, each with its counts. Needs the scope
-    /// `calls:read`.
+    /// Returns a page of the account's batches with their counts, newest first. Requires the
+    /// `calls:read` scope.
     #[oai(
         path = "/api/v1/batches",
         method = "get",
@@ -141,11 +141,11 @@ impl BatchesApi {
         }))
     }
 
-    /// Read a batch
+    /// Get a batch
     ///
-    /// How far it is: its numbers by what became of them, how fast it goes, when it is likely to be
-    /// over. Cheap enough to be asked every second. Its calls are listed by `/api/v1/calls` with
-    /// `requestId`. Needs the scope `calls:read`.
+    /// Returns the batch's counts by outcome, its rate and its estimated end time. You can poll it
+    /// every second. To list its calls, use `/api/v1/calls` with `requestId`. Requires the `calls:read`
+    /// scope.
     #[oai(
         path = "/api/v1/batches/:batchId",
         method = "get",
@@ -166,8 +166,8 @@ impl BatchesApi {
 
     /// Pause a batch
     ///
-    /// No further number is called until it is resumed; calls that are under way go on to their end.
-    /// A second time changes nothing. Needs the scope `notices:send`.
+    /// Stops dialling until the batch is resumed. Calls in progress continue. Repeating the request has
+    /// no effect. Requires the `notices:send` scope.
     #[oai(
         path = "/api/v1/batches/:batchId/pause",
         method = "post",
@@ -187,8 +187,8 @@ impl BatchesApi {
 
     /// Resume a batch
     ///
-    /// A paused batch goes on where it was. A second time changes nothing. Needs the scope
-    /// `notices:send`.
+    /// Continues a paused batch where it stopped. Repeating the request has no effect. Requires the
+    /// `notices:send` scope.
     #[oai(
         path = "/api/v1/batches/:batchId/resume",
         method = "post",
@@ -208,9 +208,9 @@ impl BatchesApi {
 
     /// Cancel a batch
     ///
-    /// No further number is called; calls that are under way go on to their end. Every number that was
-    /// not called gets its result callback: `result` 1, `reason` 2. A second time changes nothing.
-    /// Needs the scope `notices:send`.
+    /// Stops dialling. Calls in progress continue. Each number that was not called gets a result
+    /// callback with `result` 1 and `reason` 2. Repeating the request has no effect. Requires the
+    /// `notices:send` scope.
     #[oai(
         path = "/api/v1/batches/:batchId/cancel",
         method = "post",

@@ -60,12 +60,12 @@ pub(super) struct BrowserTokensApi;
 
 #[OpenApi]
 impl BrowserTokensApi {
-    /// Mint a browser token
+    /// Create a browser token
     ///
-    /// For a web page that dials: your back end asks for it, the page shows it as a bearer. It dials
-    /// in one application, and cancels, reads and follows what its subject has made; nothing else. It
-    /// dies with the credential that minted it: revoke that API key, or rotate the account's token.
-    /// Needs the scope `calls:dial`.
+    /// Your backend creates the token, and a web page sends it as a bearer token. It can only place
+    /// calls in one application, and cancel, read and stream its subject's conversations. To invalidate
+    /// it, revoke the API key or rotate the account token that created it. Requires the `calls:dial`
+    /// scope.
     #[oai(
         path = "/api/v1/applications/:applicationSid/browser-tokens",
         method = "post",

@@ -220,8 +220,8 @@ pub(super) struct CallsApi;
 impl CallsApi {
     /// List call records
     ///
-    /// The account's calls that are over, newest first, page by page. Conditions are joined by
-    /// "and". Needs the scope `calls:read`.
+    /// Returns a page of the account's ended calls, newest first. Filters are combined with AND.
+    /// Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/calls",
         method = "get",
@@ -284,9 +284,9 @@ impl CallsApi {
         }))
     }
 
-    /// Read a call record
+    /// Get a call record
     ///
-    /// One call, waiting, under way or over. Needs the scope `calls:read`.
+    /// Returns a queued, active or ended call. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/calls/:callId",
         method = "get",
@@ -307,10 +307,10 @@ impl CallsApi {
         }))
     }
 
-    /// Read a conversation's events
+    /// Get a conversation's events
     ///
-    /// Every event of a conversation that is over, in order. `getTimeline` says more, and says it of
-    /// conversations that are not over too. Needs the scope `calls:read`.
+    /// Returns all events of an ended conversation, in order. `getTimeline` has more detail and also
+    /// covers conversations that have not ended. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/conversations/:conversationId",
         method = "get",

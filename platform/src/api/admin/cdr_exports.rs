@@ -269,12 +269,11 @@ pub(super) struct CdrExportsApi;
 
 #[OpenApi]
 impl CdrExportsApi {
-    /// Export call detail records
+    /// Export CDRs
     ///
-    /// Everything that the conditions pick, newest first, without a limit, written in the background:
-    /// as CSV or XLSX (a row a leg, further worksheets where one is full) or as JSON Lines (a record a
-    /// line). What the credential may not see (masked numbers, recordings) is not in the file. Needs
-    /// the scope `calls:read`.
+    /// Exports all matching records in the background, newest first. CSV and XLSX have one row per leg,
+    /// and XLSX adds worksheets as needed. JSON Lines has one record per line. Data that the credential
+    /// cannot read (masked numbers, recordings) is omitted. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/cdr-exports",
         method = "post",
@@ -301,8 +300,8 @@ impl CdrExportsApi {
 
     /// List exports
     ///
-    /// The account's exports and pushes of ranges with their progress, newest first. Needs the scope
-    /// `calls:read`.
+    /// Returns the account's exports and range pushes with their progress, newest first. Requires the
+    /// `calls:read` scope.
     #[oai(
         path = "/api/v1/cdr-exports",
         method = "get",
@@ -330,9 +329,9 @@ impl CdrExportsApi {
         }))
     }
 
-    /// Read an export
+    /// Get an export
     ///
-    /// How far it is, and once it is ready a fresh link to its file. Needs the scope `calls:read`.
+    /// Returns the progress and, once ready, a new download link. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/cdr-exports/:exportId",
         method = "get",
@@ -353,8 +352,8 @@ impl CdrExportsApi {
 
     /// Download an export
     ///
-    /// The file itself, or the part that `Range` asks for. Needs the scope `calls:read`, and those
-    /// besides with which it was ordered: `numbers:read`, `recordings:read`.
+    /// Returns the file, or the part specified by `Range`. Requires the `calls:read` scope, plus
+    /// `numbers:read` and `recordings:read` if the export was created with them.
     #[oai(
         path = "/api/v1/cdr-exports/:exportId/file",
         method = "get",
@@ -379,8 +378,7 @@ impl CdrExportsApi {
 
     /// Cancel an export
     ///
-    /// It is written no further, and its file is deleted soon. A second time changes nothing. Needs
-    /// the scope `calls:read`.
+    /// Stops the export and soon deletes its file. Idempotent. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/cdr-exports/:exportId/cancel",
         method = "post",
@@ -399,10 +397,10 @@ impl CdrExportsApi {
         Ok(Json(CdrExport::of(&app, &caller.0, found)))
     }
 
-    /// Schedule exports
+    /// Create an export schedule
     ///
-    /// At each of the times an export is ordered of the calls that began since the one before; it
-    /// begins when none of these is under way any more. Needs the scope `calls:read`.
+    /// At each scheduled time, exports the calls that started since the previous export. The export
+    /// starts once all of those calls have ended. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/cdr-export-schedules",
         method = "post",
@@ -430,9 +428,9 @@ impl CdrExportsApi {
         Ok(OnceAnswer::of(added, |schedule| Scheduled::Created(Json(schedule.into()))))
     }
 
-    /// List schedules of exports
+    /// List export schedules
     ///
-    /// The account's schedules, newest first. Needs the scope `calls:read`.
+    /// Returns the account's export schedules, newest first. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/cdr-export-schedules",
         method = "get",
@@ -449,9 +447,9 @@ impl CdrExportsApi {
         Ok(Json(CdrExportSchedules { schedules }))
     }
 
-    /// Delete a schedule of exports
+    /// Delete an export schedule
     ///
-    /// The exports that came from it stay. Needs the scope `calls:read`.
+    /// Existing exports are kept. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/cdr-export-schedules/:scheduleId",
         method = "delete",

@@ -176,14 +176,13 @@ pub(super) struct CdrsApi;
 
 #[OpenApi]
 impl CdrsApi {
-    /// Search call detail records
+    /// Search CDRs
     ///
-    /// The account's conversations that are over, of every kind, newest first, page by page; each once,
-    /// at the first of its legs that the conditions pick. Conditions are joined by "and". `requestId`,
-    /// `to`, `agent`, `queue`, `from`, `application` and the time are answered from an index, however
-    /// many records there are; the others look at up to 50,000 records a page, give what was found, and
-    /// say in `scannedUntil` how far they came: `nextCursor` goes on from there. Nothing is counted.
-    /// Needs the scope `calls:read`.
+    /// Returns a page of the account's ended conversations of all types, newest first. Each appears
+    /// once, at its first matching leg. Filters are combined with AND. `requestId`, `to`, `agent`,
+    /// `queue`, `from`, `application` and the time range use an index. Other filters scan up to 50,000
+    /// records per page; `scannedUntil` shows where the scan stopped, and `nextCursor` continues it. No
+    /// total is returned. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/cdrs",
         method = "get",
@@ -260,10 +259,10 @@ impl CdrsApi {
         }))
     }
 
-    /// Read a call detail record
+    /// Get a CDR
     ///
-    /// By its `conversationSid`, or by the `callSid` or `callid` of any of its legs. Needs the scope
-    /// `calls:read`.
+    /// Finds a call detail record by its `conversationSid`, or by the `callSid` or `callid` of any leg.
+    /// Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/cdrs/:cdrId",
         method = "get",
@@ -281,11 +280,11 @@ impl CdrsApi {
         Ok(Json(cdrs::get(&app, &caller.0, &cdr_id.0).await?.into()))
     }
 
-    /// Push a call detail record again
+    /// Resend a CDR
     ///
-    /// What was sent of it is sent again, with the same `webhook-id` and body and a fresh round of
-    /// retries. Where nothing was sent, for there was no address then, its record goes to the
-    /// application's `cdr_url`. Needs the scope `deliveries:resend`.
+    /// Resends the record's callbacks with the same `webhook-id` and body, and restarts their retries.
+    /// If none was sent because no URL was set, the record goes to the application's `cdr_url`.
+    /// Requires the `deliveries:resend` scope.
     #[oai(
         path = "/api/v1/cdrs/:cdrId/push",
         method = "post",
@@ -304,11 +303,11 @@ impl CdrsApi {
         Ok(Json(CdrPushed { callbacks: Some(callbacks), export: None }))
     }
 
-    /// Push call detail records again
+    /// Resend CDRs in bulk
     ///
-    /// As callbacks `{"cdrs":[…]}` of up to 500 records each to the `cdr_url` of their applications:
-    /// those of `ids` at once, or else a range of any length in the background. Needs the scope
-    /// `deliveries:resend`.
+    /// Sends `{"cdrs":[…]}` callbacks of up to 500 records to each application's `cdr_url`. Records
+    /// listed in `ids` are sent immediately. A range of any length is sent in the background. Requires
+    /// the `deliveries:resend` scope.
     #[oai(
         path = "/api/v1/cdrs/push",
         method = "post",

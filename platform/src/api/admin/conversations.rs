@@ -189,15 +189,15 @@ pub(super) struct ConversationsApi;
 
 #[OpenApi]
 impl ConversationsApi {
-    /// Read a conversation's SIP messages
+    /// Get a conversation's SIP trace
     ///
-    /// What went between us and the carrier, while the conversation runs, and afterwards if its
-    /// messages were kept: usually those of calls that failed. Credentials are removed. Who the
-    /// carrier is and where it can be reached is not shown: hosts, addresses and what else is not
-    /// known to be harmless stand as `…`, and the addresses are ones that are reserved for
-    /// documentation. Needs the scope `calls:read`.
+    /// Returns the SIP messages exchanged with the carrier. They are available during the conversation,
+    /// and afterwards if they were stored, usually for failed calls. Credentials are removed and the
+    /// carrier is hidden: hosts, addresses and other values not known to be safe appear as `…` or as
+    /// addresses reserved for documentation. Requires the `calls:read` scope.
     ///
-    /// 404 with the code `sip_trace_not_kept` says which setting of the node keeps them.
+    /// If the trace was not stored, a 404 with the code `sip_trace_not_kept` names the setting that
+    /// controls this.
     #[oai(
         path = "/api/v1/conversations/:conversationId/sip",
         method = "get",
@@ -219,10 +219,10 @@ impl ConversationsApi {
         Ok(Shown::of(&trace, format.0.unwrap_or_default()))
     }
 
-    /// Read a conversation's SIP messages as the operator
+    /// Get a conversation's SIP trace as the operator
     ///
-    /// The same with everything but credentials: hosts, addresses, every header. For the platform's
-    /// operator.
+    /// Returns the SIP messages with all hosts, addresses and headers. Only credentials are removed.
+    /// For platform operators only.
     #[oai(
         path = "/api/v1/accounts/:accountSid/conversations/:conversationId/sip",
         method = "get",

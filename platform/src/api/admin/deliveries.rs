@@ -186,8 +186,8 @@ pub(super) struct DeliveriesApi;
 impl DeliveriesApi {
     /// List callback deliveries
     ///
-    /// The account's callbacks and how far their delivery is, newest first. Needs the scope
-    /// `deliveries:read`.
+    /// Returns the account's callbacks and their delivery status, newest first. Requires the
+    /// `deliveries:read` scope.
     #[oai(
         path = "/api/v1/callback-deliveries",
         method = "get",
@@ -230,9 +230,9 @@ impl DeliveriesApi {
         }))
     }
 
-    /// Read a callback delivery
+    /// Get a callback delivery
     ///
-    /// One callback with every attempt at its delivery. Needs the scope `deliveries:read`.
+    /// Returns a callback with all its delivery attempts. Requires the `deliveries:read` scope.
     #[oai(
         path = "/api/v1/callback-deliveries/:deliveryId",
         method = "get",
@@ -251,10 +251,10 @@ impl DeliveriesApi {
         Ok(Json(CallbackDelivery::with_attempts(found)))
     }
 
-    /// Send a callback again
+    /// Resend a callback
     ///
-    /// In whatever state it is, with the same `webhook-id` and body and a fresh round of retries.
-    /// Needs the scope `deliveries:resend`.
+    /// Resends a callback in any state with the same `webhook-id` and body, and restarts its retries.
+    /// Requires the `deliveries:resend` scope.
     #[oai(
         path = "/api/v1/callback-deliveries/:deliveryId/resend",
         method = "post",
@@ -274,11 +274,11 @@ impl DeliveriesApi {
         Ok(Json(Resent { resent }))
     }
 
-    /// Send a range of callbacks again
+    /// Resend callbacks in bulk
     ///
-    /// By default, the failing callbacks in the range: being retried, given up or held back. A callback
-    /// that inherited its URL goes to the application's current URL. Needs the scope
-    /// `deliveries:resend`.
+    /// By default, resends the failing callbacks in the range: those that are retrying, have failed or
+    /// are held. A callback that inherited its URL goes to the application's current URL. Requires the
+    /// `deliveries:resend` scope.
     #[oai(
         path = "/api/v1/callback-deliveries/resend",
         method = "post",

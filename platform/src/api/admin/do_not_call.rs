@@ -111,10 +111,10 @@ pub(super) struct DoNotCallApi;
 
 #[OpenApi]
 impl DoNotCallApi {
-    /// List numbers not to be called
+    /// List do-not-call numbers
     ///
-    /// The account's list, newest first, page by page; or one number of it, to see whether it is
-    /// there. Needs the scope `calls:read`.
+    /// Returns a page of the account's do-not-call list, newest first. Filter by number to check
+    /// whether it is listed. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/do-not-call",
         method = "get",
@@ -140,11 +140,12 @@ impl DoNotCallApi {
         }))
     }
 
-    /// Add a number not to be called
+    /// Add a do-not-call number
     ///
-    /// From the answer on no notice, batch or campaign of the account dials the number; a call that
-    /// is under way goes on. A number that is there stays as it is. Captchas and clicks do not ask
-    /// the list: their callees have just asked for the call. Needs the scope `notices:send`.
+    /// Once this request returns, the account's notifications, batches and campaigns no longer dial the
+    /// number. A call in progress continues. An existing entry is unchanged. Verification codes and
+    /// click-to-call ignore the list, because the callee requested the call. Requires the
+    /// `notices:send` scope.
     #[oai(
         path = "/api/v1/do-not-call",
         method = "post",
@@ -161,11 +162,11 @@ impl DoNotCallApi {
         Ok(Json(AddedDoNotCall { added }))
     }
 
-    /// Upload numbers not to be called
+    /// Upload do-not-call numbers
     ///
-    /// The body is a CSV, text or .xlsx file of at most 16 MiB. Number columns are found by their headers
-    /// or contents. Every phone number is listed, or its row is reported in `reasons`. Needs the scope
-    /// `notices:send`.
+    /// The body is a CSV, text or .xlsx file of at most 16 MiB. Number columns are detected by their
+    /// headers or contents. Each phone number is either added or reported in `reasons`. Requires the
+    /// `notices:send` scope.
     #[oai(
         path = "/api/v1/do-not-call/upload",
         method = "post",
@@ -184,8 +185,8 @@ impl DoNotCallApi {
 
     /// Preview a do-not-call file
     ///
-    /// Reads a file as an upload does and stores nothing. Returns its columns, first numbers, counts and
-    /// rejected rows. Needs the scope `notices:send`.
+    /// Parses a file as an upload would, without storing it. Returns its columns, first numbers, counts
+    /// and rejected rows. Requires the `notices:send` scope.
     #[oai(
         path = "/api/v1/do-not-call/preview",
         method = "post",
@@ -202,10 +203,10 @@ impl DoNotCallApi {
         Ok(Json(upload::preview(&app, &caller.0, file).await?.into()))
     }
 
-    /// Remove a number not to be called
+    /// Remove a do-not-call number
     ///
-    /// The number may be called again; campaigns that have closed it do not come back to it. Needs
-    /// the scope `notices:send`.
+    /// Allows calls to the number again. Campaigns that already skipped it do not retry it. Requires
+    /// the `notices:send` scope.
     #[oai(
         path = "/api/v1/do-not-call/:number",
         method = "delete",

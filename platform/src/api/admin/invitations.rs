@@ -171,10 +171,10 @@ pub(super) struct InvitationsApi;
 impl InvitationsApi {
     /// Invite a user
     ///
-    /// Gives a link by which they set their password. Where the platform sends mail it goes to them, too, in
-    /// Chinese or as `Accept-Language` says. It holds for a week and is good once; a second invitation takes
-    /// the first one's place. An account has at most 1,000 users, those included who are invited. Needs the
-    /// scope `users:manage`.
+    /// Returns a link where the user sets a password. If email is configured, the link is also emailed
+    /// in the `Accept-Language` language (Chinese by default). The link is valid for one week and one
+    /// use. A new invitation replaces the previous one. An account can have at most 1,000 users,
+    /// including invited users. Requires the `users:manage` scope.
     #[oai(
         path = "/api/v1/invitations",
         method = "post",
@@ -201,7 +201,7 @@ impl InvitationsApi {
 
     /// List invitations
     ///
-    /// Without their links. Needs the scope `users:manage`.
+    /// Links are not returned. Requires the `users:manage` scope.
     #[oai(
         path = "/api/v1/invitations",
         method = "get",
@@ -217,9 +217,9 @@ impl InvitationsApi {
         Ok(Json(InvitationList { invitations: links.into_iter().map(Invitation::from).collect() }))
     }
 
-    /// Withdraw an invitation
+    /// Revoke an invitation
     ///
-    /// Needs the scope `users:manage`.
+    /// The invitation link stops working. Requires the `users:manage` scope.
     #[oai(
         path = "/api/v1/invitations/:invitationId",
         method = "delete",
@@ -238,9 +238,9 @@ impl InvitationsApi {
         Ok(WithdrawnAnswer::Withdrawn)
     }
 
-    /// Look at a link
+    /// Inspect a link
     ///
-    /// Says for whom an invitation or a link to set another password is, without using it.
+    /// Returns the recipient of an invitation or password reset link, without consuming the link.
     #[oai(
         path = "/api/v1/invitations/look",
         method = "post",
@@ -262,7 +262,7 @@ impl InvitationsApi {
 
     /// Accept a link
     ///
-    /// Sets the password of whom it is for, and signs them in as `signIn` does. The link is used up.
+    /// Sets the recipient's password, signs them in as `signIn` does, and consumes the link.
     #[oai(
         path = "/api/v1/invitations/accept",
         method = "post",

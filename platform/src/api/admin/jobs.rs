@@ -183,10 +183,10 @@ pub(super) struct JobsApi;
 
 #[OpenApi]
 impl JobsApi {
-    /// List queues of background work
+    /// List job queues
     ///
-    /// How much waits and runs on all nodes, how it went, and what went wrong last. Needs the
-    /// operator's token.
+    /// Returns each queue's pending and running jobs across all nodes, its results and its last error.
+    /// Requires the operator token.
     #[oai(path = "/api/v1/jobs", method = "get", operation_id = "listJobs", tag = "Tags::Jobs")]
     async fn list_jobs(
         &self,
@@ -200,7 +200,7 @@ impl JobsApi {
 
     /// Run a job now
     ///
-    /// Beside its schedule. Needs the operator's token.
+    /// Runs the job in addition to its schedule. Requires the operator token.
     #[oai(
         path = "/api/v1/jobs/:jobQueue/run",
         method = "post",
@@ -221,8 +221,8 @@ impl JobsApi {
 
     /// List dead letters
     ///
-    /// Background work that was given up: it kept failing, or its process ended in its midst again
-    /// and again. Needs the operator's token.
+    /// Returns background jobs that were abandoned after repeated failures or process crashes. Requires
+    /// the operator token.
     #[oai(
         path = "/api/v1/jobs/dead-letters",
         method = "get",
@@ -246,10 +246,10 @@ impl JobsApi {
         }))
     }
 
-    /// Run a dead letter again
+    /// Retry a dead letter
     ///
-    /// It leaves the list and is tried at once; one more failure brings it back. An export that had
-    /// failed is written again. Needs the operator's token.
+    /// Removes the job from the list and runs it immediately. One more failure returns it to the list.
+    /// A failed export is written again. Requires the operator token.
     #[oai(
         path = "/api/v1/jobs/dead-letters/:deadLetterId/run",
         method = "post",
@@ -270,8 +270,8 @@ impl JobsApi {
 
     /// Delete a dead letter
     ///
-    /// It is forgotten, and how often its work failed. What comes again by a schedule does so. Needs
-    /// the operator's token.
+    /// Deletes the entry and its failure count. Scheduled jobs keep their schedule. Requires the
+    /// operator token.
     #[oai(
         path = "/api/v1/jobs/dead-letters/:deadLetterId",
         method = "delete",
@@ -292,8 +292,8 @@ impl JobsApi {
 
     /// List cron schedules
     ///
-    /// The recurring campaigns and exports of all accounts, and when each comes next. Needs the
-    /// operator's token.
+    /// Returns the recurring campaigns and exports of all accounts with their next run times. Requires
+    /// the operator token.
     #[oai(
         path = "/api/v1/jobs/schedules",
         method = "get",

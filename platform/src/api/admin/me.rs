@@ -101,9 +101,9 @@ pub(super) struct MeApi;
 
 #[OpenApi]
 impl MeApi {
-    /// Read who you are
+    /// Get the current user
     ///
-    /// The signed-in user, with the role and the scopes that they have now.
+    /// Returns the signed-in user with their current role and scopes.
     #[oai(path = "/api/v1/me", method = "get", operation_id = "getMe", tag = "Tags::SignIn")]
     async fn get_me(&self, caller: UserCaller, app: Data<&App>) -> Result<Json<Me>, Problem> {
         Ok(Json(Me::from(&sign_in::me(&app, &caller.0).await?)))

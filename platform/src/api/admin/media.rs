@@ -192,12 +192,12 @@ pub(super) struct MediaApi;
 
 #[OpenApi]
 impl MediaApi {
-    /// Upload a recording
+    /// Upload an audio file
     ///
-    /// The body is the file: WAV (PCM, float, A-law, µ-law), MP3, AAC (M4A), Ogg Vorbis or FLAC, told by its
-    /// content. It is mixed to mono, resampled to 8 kHz and brought to one loudness. A recording that
-    /// had the name is replaced; calls that have begun keep what they began with. The same file again
-    /// changes nothing, so an upload may simply be repeated. Needs the scope `media:write`.
+    /// The body is a WAV (PCM, float, A-law, µ-law), MP3, AAC (M4A), Ogg Vorbis or FLAC file; the
+    /// format is detected from the content. The audio is mixed to mono, resampled to 8 kHz and
+    /// normalised in loudness. A file with the same name is replaced, but calls in progress keep the
+    /// old audio. Uploading the same file again has no effect. Requires the `media:write` scope.
     #[oai(
         path = "/api/v1/applications/:appid/media/:mediaName",
         method = "put",
@@ -241,9 +241,10 @@ impl MediaApi {
         })
     }
 
-    /// List recordings
+    /// List audio files
     ///
-    /// An application's media library by name, page by page. Needs the scope `media:read`.
+    /// Returns a page of the application's media library, sorted by name. Requires the `media:read`
+    /// scope.
     #[oai(
         path = "/api/v1/applications/:appid/media",
         method = "get",
@@ -269,9 +270,9 @@ impl MediaApi {
         }))
     }
 
-    /// Read a recording's facts
+    /// Get an audio file
     ///
-    /// What was found in the file and how loud it is. Needs the scope `media:read`.
+    /// Returns the file's properties and loudness. Requires the `media:read` scope.
     #[oai(
         path = "/api/v1/applications/:appid/media/:mediaName",
         method = "get",
@@ -293,9 +294,9 @@ impl MediaApi {
         Ok(MediaAnswer::Found(Json(view.clone().into()), etag(&view)))
     }
 
-    /// Listen to a recording
+    /// Play an audio file
     ///
-    /// As callees hear it: a WAV file of what is sent in G.711. Needs the scope `media:read`.
+    /// Returns a WAV file of the G.711 audio that callees hear. Requires the `media:read` scope.
     #[oai(
         path = "/api/v1/applications/:appid/media/:mediaName/preview.wav",
         method = "get",
@@ -317,9 +318,9 @@ impl MediaApi {
         Ok(SoundAnswer::Sound(Binary(sound)))
     }
 
-    /// Download a recording
+    /// Download an audio file
     ///
-    /// The file as it was uploaded, byte for byte. Needs the scope `media:read`.
+    /// Returns the original file, byte for byte. Requires the `media:read` scope.
     #[oai(
         path = "/api/v1/applications/:appid/media/:mediaName/original",
         method = "get",
@@ -341,10 +342,10 @@ impl MediaApi {
         Ok(OriginalAnswer::File(Binary(file), "attachment".to_owned()))
     }
 
-    /// Delete a recording
+    /// Delete an audio file
     ///
-    /// Refused with `media_in_use` while calls that wait or run play it, and with `conflict` where a
-    /// file set of `yunling apply` manages it. Needs the scope `media:write`.
+    /// Fails with `media_in_use` if queued or active calls use the file, and with `conflict` if a
+    /// `yunling apply` file set manages it. Requires the `media:write` scope.
     #[oai(
         path = "/api/v1/applications/:appid/media/:mediaName",
         method = "delete",

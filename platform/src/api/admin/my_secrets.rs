@@ -73,7 +73,7 @@ pub(super) struct MySecretsApi;
 impl MySecretsApi {
     /// Change your password
     ///
-    /// Your other sessions end.
+    /// Also ends your other sessions.
     #[oai(
         path = "/api/v1/me/password",
         method = "put",
@@ -92,10 +92,10 @@ impl MySecretsApi {
         Ok(Done::Done)
     }
 
-    /// Begin a second factor
+    /// Set up two-factor authentication
     ///
-    /// Gives the secret for an authenticator app (TOTP, RFC 6238). It counts once it is confirmed. Takes your
-    /// password, so that nobody who has copied an access token locks you out.
+    /// Returns the secret for an authenticator app (TOTP, RFC 6238). It takes effect once confirmed.
+    /// Your password is required, so that a stolen access token cannot lock you out.
     #[oai(
         path = "/api/v1/me/second-factor",
         method = "post",
@@ -114,10 +114,10 @@ impl MySecretsApi {
         Ok(BegunAnswer::Begun(Json(SecondFactor { secret: begun.secret, uri: begun.uri })))
     }
 
-    /// Confirm the second factor
+    /// Confirm two-factor authentication
     ///
-    /// By the app's first code. From now on signing in needs one; ten recovery codes stand in for a lost
-    /// app.
+    /// Send the first code from the app. From then on, sign-in requires a code. Returns ten recovery
+    /// codes to use if you lose the app.
     #[oai(
         path = "/api/v1/me/second-factor/confirm",
         method = "post",
@@ -134,9 +134,9 @@ impl MySecretsApi {
         Ok(Json(RecoveryCodes { recovery_codes: codes }))
     }
 
-    /// Remove the second factor
+    /// Turn off two-factor authentication
     ///
-    /// Signing in needs the password only.
+    /// Afterwards, sign-in requires only the password.
     #[oai(
         path = "/api/v1/me/second-factor",
         method = "delete",

@@ -91,9 +91,9 @@ pub(super) struct OidcApi {
 
 #[OpenApi]
 impl OidcApi {
-    /// List the ways to sign in
+    /// List sign-in options
     ///
-    /// Besides e-mail and password.
+    /// Returns the options available in addition to email and password.
     #[oai(
         path = "/api/v1/sign-in-options",
         method = "get",
@@ -109,9 +109,9 @@ impl OidcApi {
         Json(SignInOptions { oidc, mail: app.sends_mail() })
     }
 
-    /// Sign in by a provider
+    /// Start single sign-on
     ///
-    /// Open it as a page: it sends the browser to the provider.
+    /// Open this URL in a browser. It redirects to the identity provider.
     #[oai(
         path = "/api/v1/oidc/:name/start",
         method = "get",
@@ -137,10 +137,10 @@ impl OidcApi {
         })
     }
 
-    /// Come back from a provider
+    /// Complete single sign-on
     ///
-    /// Sets the refresh cookie and sends the browser to the console, which refreshes. Where that fails,
-    /// the console's address has `signInError` with the code.
+    /// Sets the refresh cookie and redirects to the console, which refreshes the session. On failure,
+    /// the console URL has the error code in `signInError`.
     #[oai(
         path = "/api/v1/oidc/:name/callback",
         method = "get",

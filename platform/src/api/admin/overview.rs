@@ -155,11 +155,11 @@ pub(super) struct OverviewApi;
 
 #[OpenApi]
 impl OverviewApi {
-    /// Read the overview
+    /// Get the account overview
     ///
-    /// How the account's calls go: what is under way, calls by the hour, callbacks that do not get through,
-    /// and what failed last, with the reason in words. Quick however many calls there were. Needs the scope
-    /// `calls:read`; callbacks are shown to whoever may read them.
+    /// Returns active calls, calls per hour, failing callbacks and recent failures with their reasons.
+    /// The response time does not depend on call volume. Requires the `calls:read` scope. Callbacks are
+    /// included only if the credential can read them.
     #[oai(
         path = "/api/v1/overview",
         method = "get",

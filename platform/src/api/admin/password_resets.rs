@@ -30,11 +30,11 @@ pub(super) struct PasswordResetsApi;
 
 #[OpenApi]
 impl PasswordResetsApi {
-    /// Ask for a link to set another password
+    /// Request a password reset
     ///
-    /// For who has forgotten theirs. It comes by mail, in Chinese or as `Accept-Language` says, one for each
-    /// account that has the address as a user; it holds for a day and is good once. An address that nobody
-    /// has is answered the same. Where the platform sends no mail (`getSignInOptions`) this is refused.
+    /// Emails one reset link for each account that the address belongs to, in the `Accept-Language`
+    /// language (Chinese by default). A link is valid for one day and one use. The response is the same
+    /// for an unknown address. Fails if email is not configured (see `getSignInOptions`).
     #[oai(
         path = "/api/v1/password-resets",
         method = "post",

@@ -89,10 +89,10 @@ pub(super) struct PolicyApi;
 
 #[OpenApi]
 impl PolicyApi {
-    /// Read the limits in force
+    /// Get effective limits
     ///
-    /// Limits and usual values as they hold for the account now, each with who set it. Needs the scope
-    /// `settings:read`.
+    /// Returns the account's current limits and defaults, each with its source. Requires the
+    /// `settings:read` scope.
     #[oai(
         path = "/api/v1/policy",
         method = "get",
@@ -108,9 +108,10 @@ impl PolicyApi {
         Ok(Json(Policy { rules: rules.into_iter().map(Rule::from).collect() }))
     }
 
-    /// List the prompt packs
+    /// List prompt packs
     ///
-    /// The voices in which numbers, money, dates and times are spoken. Needs the scope `settings:read`.
+    /// Returns the voices used to speak numbers, amounts, dates and times. Requires the `settings:read`
+    /// scope.
     #[oai(
         path = "/api/v1/prompt-packs",
         method = "get",

@@ -81,8 +81,8 @@ pub(super) struct RecordingsApi;
 impl RecordingsApi {
     /// List recordings
     ///
-    /// The account's recordings, newest first, page by page. Conditions are joined by "and". Needs
-    /// the scope `recordings:read`.
+    /// Returns a page of the account's call recordings, newest first. Filters are combined with AND.
+    /// Requires the `recordings:read` scope.
     #[oai(
         path = "/api/v1/recordings",
         method = "get",
@@ -121,9 +121,9 @@ impl RecordingsApi {
         }))
     }
 
-    /// Read what is known of a recording
+    /// Get a recording
     ///
-    /// Needs the scope `recordings:read`.
+    /// Returns a call recording's metadata. Requires the `recordings:read` scope.
     #[oai(
         path = "/api/v1/recordings/:recordingId",
         method = "get",
@@ -143,9 +143,9 @@ impl RecordingsApi {
         Ok(Json(Recording::of(&app, found)))
     }
 
-    /// Listen to a recording
+    /// Download a recording
     ///
-    /// The file itself, or the part that `Range` asks for. Needs the scope `recordings:read`.
+    /// Returns the audio file, or the part specified by `Range`. Requires the `recordings:read` scope.
     #[oai(
         path = "/api/v1/recordings/:recordingId/audio",
         method = "get",

@@ -84,14 +84,14 @@ pub(super) struct RequestsApi;
 
 #[OpenApi]
 impl RequestsApi {
-    /// List requests
+    /// List API requests
     ///
-    /// The requests that the account's programs made on both interfaces in the last days, newest first; how
-    /// many days is the operator's setting `request_log.keep_days`. What people do in the console is not
-    /// among them, and of a flood only a part. A request appears within a second or two. Conditions are
-    /// joined by "and". Only `requestId` and the time are answered from an index; with others a page looks
-    /// at up to 50,000 requests, and may have few or none and yet a `nextCursor`. Needs the scope
-    /// `audit:read`.
+    /// Returns the account's recent requests to both APIs, newest first. The operator sets the
+    /// retention with `request_log.keep_days`. Console actions are excluded, and only some requests are
+    /// logged under heavy load. A request appears within about two seconds. Filters are combined with
+    /// AND. Only `requestId` and the time range use an index. Other filters scan up to 50,000 requests
+    /// per page, so a short or empty page can still have a `nextCursor`. Requires the `audit:read`
+    /// scope.
     #[oai(
         path = "/api/v1/requests",
         method = "get",

@@ -41,11 +41,11 @@ pub(super) struct SecretsApi;
 
 #[OpenApi]
 impl SecretsApi {
-    /// Rotate an application's webhook secret
+    /// Rotate a signing secret
     ///
-    /// From now on every callback carries two signatures, by the fresh secret and by the one before
-    /// it, until the old one is retired: a receiver may change at any time in between. While two are
-    /// in force a third is refused with `conflict`. Needs the scope `keys:manage`.
+    /// Creates a new webhook secret for the application. Callbacks carry signatures from both secrets
+    /// until you retire the old one, so receivers can switch at any time. Fails with `conflict` while
+    /// two secrets are active. Requires the `keys:manage` scope.
     #[oai(
         path = "/api/v1/applications/:appid/webhook-secret/rotate",
         method = "post",
@@ -66,10 +66,10 @@ impl SecretsApi {
         Ok(Json(RotatedSecret { secret: secret.expose().to_owned() }))
     }
 
-    /// Retire an application's old webhook secret
+    /// Retire the old signing secret
     ///
-    /// Ends a rotation: callbacks are signed with the newest secret alone. Where there is only one,
-    /// it changes nothing. Needs the scope `keys:manage`.
+    /// Completes a rotation: callbacks are then signed with the newest secret only. Has no effect if
+    /// there is only one secret. Requires the `keys:manage` scope.
     #[oai(
         path = "/api/v1/applications/:appid/webhook-secret/retire",
         method = "post",
@@ -88,10 +88,10 @@ impl SecretsApi {
         Ok(RetiredAnswer::Retired)
     }
 
-    /// Rotate the account's token
+    /// Rotate the account token
     ///
-    /// The old token authenticates nobody from now on; API keys stay as they are. Needs the
-    /// account's token: an API key would get more than it has.
+    /// The old token stops working immediately. API keys are unaffected. Requires the account token,
+    /// because an API key would gain permissions.
     #[oai(
         path = "/api/v1/token/rotate",
         method = "post",

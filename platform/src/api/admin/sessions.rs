@@ -174,9 +174,8 @@ pub(super) struct SessionsApi;
 impl SessionsApi {
     /// Sign in
     ///
-    /// With a user's e-mail and password. The answer has an access token for the `Authorization`
-    /// header, and sets a cookie that only refreshing sees. What was wrong of a refused pair is not
-    /// told.
+    /// Authenticates with email and password. Returns an access token for the `Authorization` header
+    /// and sets a refresh cookie. An error does not reveal which credential was wrong.
     #[oai(
         path = "/api/v1/sessions",
         method = "post",
@@ -202,8 +201,8 @@ impl SessionsApi {
 
     /// Refresh the session
     ///
-    /// Gives the next access token for the cookie that signing in has set, and sets the next cookie. A
-    /// cookie that somebody else has used ends the session.
+    /// Exchanges the refresh cookie for a new access token and a new cookie. Reusing a cookie that
+    /// another client has used ends the session.
     #[oai(
         path = "/api/v1/sessions/refresh",
         method = "post",
@@ -222,7 +221,8 @@ impl SessionsApi {
 
     /// List your sessions
     ///
-    /// Where the user who asks is signed in. A user has at most 100 sessions: the next one ends the oldest.
+    /// Returns the current user's sessions. A user can have at most 100; a further sign-in ends the
+    /// oldest.
     #[oai(
         path = "/api/v1/sessions",
         method = "get",
@@ -241,7 +241,7 @@ impl SessionsApi {
 
     /// Sign out
     ///
-    /// Ends a session of the user who asks, at once.
+    /// Ends one of the current user's sessions immediately.
     #[oai(
         path = "/api/v1/sessions/:sessionId",
         method = "delete",

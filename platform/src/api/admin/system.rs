@@ -98,9 +98,9 @@ pub(super) struct SystemApi;
 
 #[OpenApi]
 impl SystemApi {
-    /// Read the system's status
+    /// Get the system status
     ///
-    /// Nodes, database, disk, calls. For the platform's operator.
+    /// Returns the status of nodes, database, disk and calls. For platform operators only.
     #[oai(
         path = "/api/v1/system",
         method = "get",

@@ -275,8 +275,8 @@ pub(super) struct TrunksApi;
 impl TrunksApi {
     /// List trunks
     ///
-    /// Every trunk with its state, load and counts, as the node that answers sees them. Needs the
-    /// operator's token.
+    /// Returns every trunk's state, load and counters, as seen by the responding node. Requires the
+    /// operator token.
     #[oai(
         path = "/api/v1/trunks",
         method = "get",
@@ -294,9 +294,10 @@ impl TrunksApi {
         }))
     }
 
-    /// Read a trunk
+    /// Get a trunk
     ///
-    /// Its state, load and counts, as the node that answers sees them. Needs the operator's token.
+    /// Returns the trunk's state, load and counters, as seen by the responding node. Requires the
+    /// operator token.
     #[oai(
         path = "/api/v1/trunks/:name",
         method = "get",
@@ -318,10 +319,10 @@ impl TrunksApi {
 
     /// Drain a trunk
     ///
-    /// From now on it gets no new call on any node, within a second; calls on it go on to their end.
-    /// It stays so, over restarts, until it is resumed. A second time changes nothing. While every
-    /// trunk that a request may use is down or being drained, the request is answered `-6`. Needs the
-    /// operator's token.
+    /// Within a second, all nodes stop sending new calls to the trunk. Calls in progress continue.
+    /// Draining persists across restarts until the trunk is resumed. Repeating the request has no
+    /// effect. A call request gets `-6` if all its eligible trunks are down or draining. Requires the
+    /// operator token.
     #[oai(
         path = "/api/v1/trunks/:name/drain",
         method = "post",
@@ -340,8 +341,8 @@ impl TrunksApi {
 
     /// Resume a trunk
     ///
-    /// It gets calls again. Where it was not being drained, nothing changes. Needs the operator's
-    /// token.
+    /// Sends new calls to the trunk again. Has no effect unless the trunk is draining. Requires the
+    /// operator token.
     #[oai(
         path = "/api/v1/trunks/:name/resume",
         method = "post",

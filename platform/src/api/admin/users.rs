@@ -122,8 +122,8 @@ pub(super) struct UsersApi;
 impl UsersApi {
     /// List users
     ///
-    /// All of them: an account has at most 1,000, those included who are invited. Needs the scope
-    /// `users:manage`.
+    /// Returns all users. An account can have at most 1,000, including invited users. Requires the
+    /// `users:manage` scope.
     #[oai(path = "/api/v1/users", method = "get", operation_id = "listUsers", tag = "Tags::Users")]
     async fn list_users(
         &self,
@@ -134,10 +134,10 @@ impl UsersApi {
         Ok(Json(UserList { users: users.into_iter().map(User::from).collect() }))
     }
 
-    /// Change a user
+    /// Update a user
     ///
-    /// It counts at once, in sessions that are open too. Nobody gives more than they may do themselves,
-    /// and the last owner stays one. Needs the scope `users:manage`.
+    /// Changes apply immediately, including to open sessions. You cannot grant permissions that you
+    /// lack, or demote the last owner. Requires the `users:manage` scope.
     #[oai(
         path = "/api/v1/users/:email",
         method = "patch",
@@ -158,10 +158,10 @@ impl UsersApi {
         Ok(Done::Done)
     }
 
-    /// Remove a user
+    /// Delete a user
     ///
-    /// Their sessions end at once. Whom a resource document names cannot be removed here, but disabled.
-    /// Needs the scope `users:manage`.
+    /// The user's sessions end immediately. A user defined in a resource document can be disabled here,
+    /// but not deleted. Requires the `users:manage` scope.
     #[oai(
         path = "/api/v1/users/:email",
         method = "delete",
@@ -179,10 +179,10 @@ impl UsersApi {
         Ok(Done::Done)
     }
 
-    /// Remove a user's second factor
+    /// Reset a user's two-factor authentication
     ///
-    /// For who has lost it. They sign in with the password alone until they set another. Needs the scope
-    /// `users:manage`.
+    /// Use this when a user has lost their authenticator. They sign in with only their password until
+    /// they set it up again. Requires the `users:manage` scope.
     #[oai(
         path = "/api/v1/users/:email/second-factor",
         method = "delete",
@@ -200,10 +200,11 @@ impl UsersApi {
         Ok(Done::Done)
     }
 
-    /// Remove an operator's second factor
+    /// Reset an operator's two-factor authentication
     ///
-    /// For who runs the platform and has lost it: operators are users of no account, so nobody else manages
-    /// them. They sign in with the password alone until they set another. For the platform's operator.
+    /// Use this when an operator has lost their authenticator; operators belong to no account that
+    /// could manage them. They sign in with only their password until they set it up again. For
+    /// platform operators only.
     #[oai(
         path = "/api/v1/operators/:email/second-factor",
         method = "delete",
@@ -221,11 +222,11 @@ impl UsersApi {
         Ok(Done::Done)
     }
 
-    /// Make a link to set another password
+    /// Create a password reset link
     ///
-    /// For who has forgotten it. It holds for a day and is good once. Where the platform sends mail it goes
-    /// to the user, in Chinese or as `Accept-Language` says; else hand it to them. Needs the scope
-    /// `users:manage`.
+    /// The link is valid for one day and one use. If email is configured, the link is also emailed in
+    /// the `Accept-Language` language (Chinese by default). Otherwise, give it to the user yourself.
+    /// Requires the `users:manage` scope.
     #[oai(
         path = "/api/v1/users/:email/password-reset",
         method = "post",

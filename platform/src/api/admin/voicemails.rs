@@ -87,7 +87,7 @@ pub(super) struct VoicemailsApi;
 impl VoicemailsApi {
     /// List voicemail
     ///
-    /// Newest first. Needs the scope `recordings:read`.
+    /// Returns voicemail messages, newest first. Requires the `recordings:read` scope.
     #[oai(
         path = "/api/v1/voicemails",
         method = "get",
@@ -117,7 +117,7 @@ impl VoicemailsApi {
 
     /// Mark a voicemail as heard or unheard
     ///
-    /// The mark is shared by the account's users. Needs the scope `recordings:read`.
+    /// The mark is shared by the account's users. Requires the `recordings:read` scope.
     #[oai(
         path = "/api/v1/voicemails/:recordingId",
         method = "put",
@@ -140,7 +140,7 @@ impl VoicemailsApi {
 
     /// Delete a voicemail
     ///
-    /// Also deletes its audio. Needs the scope `settings:write`.
+    /// Also deletes its audio. Requires the `settings:write` scope.
     #[oai(
         path = "/api/v1/voicemails/:recordingId",
         method = "delete",

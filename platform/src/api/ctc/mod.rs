@@ -103,15 +103,15 @@ pub(super) struct CtcApi;
 
 #[OpenApi]
 impl CtcApi {
-    /// Connect two phones
+    /// Start a click-to-call
     ///
-    /// click2call: rings the caller, then the callee, and connects the two. The answer never waits
-    /// for the telephone network; what happens is told by the callbacks `conversationStatus` and
-    /// `conversationRecord`, and can be read at any time. At the limit of a trunk or of the account
-    /// it is refused at once.
+    /// `click2call` rings the caller, then the callee, and connects them. The response does not wait
+    /// for the call. Progress is reported by the `conversationStatus` and `conversationRecord`
+    /// callbacks, and can be queried at any time. The request fails immediately if the trunk or account
+    /// is at its limit.
     ///
-    /// Also taken with the path as the document prints it, behind `/{SoftVersion}`. An API key needs
-    /// the scope `calls:dial`; a browser token dials within what it allows.
+    /// The path also accepts the `/{SoftVersion}` prefix. An API key requires the `calls:dial` scope. A
+    /// browser token can dial within its restrictions.
     #[oai(
         path = "/Accounts/:accountSid/Applications/:applicationSid/ctc/Conversations",
         method = "post",
@@ -161,14 +161,14 @@ impl CtcApi {
         }
     }
 
-    /// Cancel a conversation, or add a third party
+    /// Cancel a conversation or add a third party
     ///
-    /// cancelCall: ends the conversation, in any state; the same again is answered the same.
-    /// addCall: calls a third party into a conversation of two that are connected. The original
-    /// callee's hang-up ends it for all; any other party's leaves the remaining two talking.
+    /// `cancelCall` ends the conversation in any state and is idempotent. `addCall` adds a third party
+    /// to two connected parties. If the original callee hangs up, the conversation ends; if another
+    /// party does, the remaining two stay connected.
     ///
-    /// An API key needs the scope `calls:dial`. A browser token cancels what its subject has made,
-    /// and adds nobody.
+    /// An API key requires the `calls:dial` scope. A browser token can cancel its subject's
+    /// conversations but cannot add parties.
     #[oai(
         path = "/Accounts/:accountSid/Applications/:applicationSid/ctc/Conversations/:conversationSid",
         method = "post",
@@ -204,11 +204,11 @@ impl CtcApi {
         }
     }
 
-    /// Read a conversation
+    /// Get a conversation
     ///
-    /// Addition: how it stands now, its legs, what has happened. An API key needs the scope
-    /// `calls:read`; a browser token reads what its subject has made. Numbers of a conversation that
-    /// was made with `maskedCallee` are masked without the scope `numbers:read`.
+    /// Addition: returns the conversation's current state, legs and events. An API key requires the
+    /// `calls:read` scope. A browser token can read its subject's conversations. With `maskedCallee`,
+    /// numbers are masked unless the credential has the `numbers:read` scope.
     #[oai(
         path = "/Accounts/:accountSid/Applications/:applicationSid/ctc/Conversations/:conversationSid",
         method = "get",
@@ -250,8 +250,9 @@ impl CtcApi {
 
     /// List conversations
     ///
-    /// Addition: the application's conversations, those that run too, newest first, page by page. An
-    /// API key needs the scope `calls:read`; a browser token sees what its subject has made.
+    /// Addition: returns a page of the application's conversations, including active ones, newest
+    /// first. An API key requires the `calls:read` scope. A browser token sees its subject's
+    /// conversations.
     #[oai(
         path = "/Accounts/:accountSid/Applications/:applicationSid/ctc/Conversations",
         method = "get",
@@ -311,12 +312,12 @@ impl CtcApi {
         }
     }
 
-    /// Follow a conversation
+    /// Stream a conversation's events
     ///
-    /// Addition: what has happened so far and what happens, as server-sent events, to the
-    /// conversation's end or the token's. Of a conversation that runs on another node all is told at its
-    /// end. At the limit of streams of the account or the conversation it is refused with 21005. An
-    /// API key needs the scope `calls:read`; a browser token follows what its subject has made.
+    /// Addition: sends past and live events as server-sent events, until the conversation ends or the
+    /// token expires. For a conversation on another node, all events arrive when it ends. Fails with
+    /// 21005 at the account's or conversation's stream limit. An API key requires the `calls:read`
+    /// scope. A browser token can stream its subject's conversations.
     #[oai(
         path = "/Accounts/:accountSid/Applications/:applicationSid/ctc/Conversations/:conversationSid/events",
         method = "get",

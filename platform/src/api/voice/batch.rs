@@ -23,15 +23,15 @@ pub(super) struct BatchApi;
 
 #[OpenApi]
 impl BatchApi {
-    /// Send a voice notice to many numbers
+    /// Send a batch voice notification
     ///
-    /// Calls every number once and plays the contents, within the limits of the account and of the
-    /// lines; captchas and single notices go first. Every entry that is no duplicate gets a callback
-    /// `noticeResult` of its own, also one that is no number. A request answered `0` is stored whole;
-    /// one that was not never causes a call or a callback. `/api/v1/batches` shows how far it is,
-    /// pauses, resumes and cancels it.
+    /// Calls each number once and plays the contents, within the account and trunk limits. Verification
+    /// codes and single notifications take priority. Each non-duplicate entry gets its own
+    /// `noticeResult` callback, even if it is not a valid number. `statusCode` `0` means that the whole
+    /// batch is stored; any other status causes no call or callback. Use `/api/v1/batches` to track,
+    /// pause, resume or cancel the batch.
     ///
-    /// The path is also taken behind `/{SoftVersion}`. An API key needs the scope `notices:send`.
+    /// The path also accepts the `/{SoftVersion}` prefix. An API key requires the `notices:send` scope.
     #[oai(
         path = "/Accounts/:accountSid/BatchVoiceNotices",
         method = "post",

@@ -23,14 +23,14 @@ pub(super) struct CaptchaApi;
 
 #[OpenApi]
 impl CaptchaApi {
-    /// Send a voice captcha
+    /// Send a voice verification code
     ///
-    /// Calls one number and spells a code, twice. Captchas go before notices and batches; one that
-    /// finds no free line within seconds fails. The answer never waits for the telephone network: a
-    /// request answered `0` is stored, its result comes as the callback `captchaResult`. A request
-    /// that was not answered `0` never causes a call or a callback.
+    /// Calls one number and spells the code twice. Verification codes take priority over notifications
+    /// and batches, and fail if no line is free within seconds. The response does not wait for the
+    /// call. `statusCode` `0` means that the request is stored, and the result arrives in the
+    /// `captchaResult` callback. Any other status causes no call or callback.
     ///
-    /// The path is also taken behind `/{SoftVersion}`. An API key needs the scope `notices:send`.
+    /// The path also accepts the `/{SoftVersion}` prefix. An API key requires the `notices:send` scope.
     #[oai(
         path = "/Accounts/:accountSid/VoiceCaptchas",
         method = "post",

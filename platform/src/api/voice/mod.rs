@@ -98,14 +98,14 @@ struct VoiceApi;
 
 #[OpenApi]
 impl VoiceApi {
-    /// Send a voice notice
+    /// Send a voice notification
     ///
-    /// Calls one number and plays the contents. The answer never waits for the telephone network: a
-    /// request answered `0` is stored, its result comes as the callback `noticeResult` and can be
-    /// read at any time. A request that was not answered `0` never causes a call or a callback.
+    /// Calls one number and plays the contents. The response does not wait for the call. `statusCode`
+    /// `0` means that the request is stored; the result arrives in the `noticeResult` callback and can
+    /// be queried at any time. Any other status causes no call or callback.
     ///
-    /// The path is also taken behind `/{SoftVersion}`, any 1 to 16 of `A-Za-z0-9._-`. An API key
-    /// needs the scope `notices:send`.
+    /// The path also accepts a `/{SoftVersion}` prefix of 1 to 16 characters from `A-Za-z0-9._-`. An
+    /// API key requires the `notices:send` scope.
     #[oai(
         path = "/Accounts/:accountSid/VoiceNotices",
         method = "post",
@@ -160,9 +160,9 @@ impl VoiceApi {
         }
     }
 
-    /// Read a voice notice
+    /// Get a voice notification
     ///
-    /// The request, how far it is, and its calls. An API key needs the scope `calls:read`.
+    /// Returns the request, its progress and its calls. An API key requires the `calls:read` scope.
     #[oai(
         path = "/Accounts/:accountSid/VoiceNotices/:requestid",
         method = "get",
@@ -202,9 +202,9 @@ impl VoiceApi {
         outcome.map_or_else(|refusal| Answer::refused(&refusal), Answer::of)
     }
 
-    /// Read a call
+    /// Get a call
     ///
-    /// One call, waiting, under way or over. An API key needs the scope `calls:read`.
+    /// Returns a queued, active or ended call. An API key requires the `calls:read` scope.
     #[oai(
         path = "/Accounts/:accountSid/Calls/:callid",
         method = "get",
@@ -236,8 +236,8 @@ impl VoiceApi {
 
     /// List calls
     ///
-    /// The account's calls that are over, newest first, page by page. Conditions are joined by "and";
-    /// an empty one counts as absent. An API key needs the scope `calls:read`.
+    /// Returns a page of the account's ended calls, newest first. Filters are combined with AND. Empty
+    /// filters are ignored. An API key requires the `calls:read` scope.
     #[oai(
         path = "/Accounts/:accountSid/Calls",
         method = "get",

@@ -177,7 +177,7 @@ pub(super) struct AgentsApi;
 impl AgentsApi {
     /// Get the wallboard
     ///
-    /// The live state of every queue and agent. Scope `calls:read`.
+    /// Returns the live state of every queue and agent. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/wallboard",
         method = "get",
@@ -198,7 +198,7 @@ impl AgentsApi {
 
     /// Get an agent's state
     ///
-    /// Scope `calls:read`.
+    /// Returns the agent's live state. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/agent-states/:agentNo",
         method = "get",
@@ -218,9 +218,9 @@ impl AgentsApi {
 
     /// Perform an agent operation
     ///
-    /// Does what the PhoneKit function of the same name does. Events go to the agent's pages and to
-    /// the application's `agent_url`. A user acts only as their own agent; a supervisor may also
-    /// change another agent's status. Scope `calls:dial`.
+    /// Works like the PhoneKit function of the same name. Events go to the agent's pages and to the
+    /// application's `agent_url`. A user can act only as their own agent; a supervisor can also change
+    /// another agent's status. Requires the `calls:dial` scope.
     #[oai(
         path = "/api/v1/agent-states/:agentNo/actions",
         method = "post",
@@ -249,7 +249,7 @@ impl AgentsApi {
 
     /// Get a PhoneKit token for my agent
     ///
-    /// For the agent whose `user` is the signed-in user.
+    /// Returns a token for the agent whose `user` is the signed-in user.
     #[oai(
         path = "/api/v1/me/agent-token",
         method = "post",

@@ -89,8 +89,8 @@ pub(crate) struct QueueCallsApi;
 impl QueueCallsApi {
     /// Dial a customer into a queue
     ///
-    /// The customer is dialled once, when the queue is open, an agent is free and no caller waits.
-    /// A queue holds at most 10,000 such calls, for up to 10 days. Scope `calls:dial`.
+    /// The customer is dialled once, when the queue is open, an agent is free and no caller is waiting.
+    /// A queue holds at most 10,000 such calls, for up to 10 days. Requires the `calls:dial` scope.
     #[oai(
         path = "/api/v1/queue-calls",
         method = "post",
@@ -117,7 +117,7 @@ impl QueueCallsApi {
 
     /// List pending queue calls
     ///
-    /// Includes promised call-backs. Scope `calls:read`.
+    /// Includes promised call-backs. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/queue-calls",
         method = "get",
@@ -145,7 +145,8 @@ impl QueueCallsApi {
 
     /// Cancel a queue call
     ///
-    /// Works until the customer is dialled. No CDR is written. Scope `calls:dial`.
+    /// Cancels a queue call that has not been dialled yet. No CDR is written. Requires the `calls:dial`
+    /// scope.
     #[oai(
         path = "/api/v1/queue-calls/:queueCallId",
         method = "delete",

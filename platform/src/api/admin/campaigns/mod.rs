@@ -52,10 +52,11 @@ pub(super) struct CampaignsApi;
 
 #[OpenApi]
 impl CampaignsApi {
-    /// Make a campaign
+    /// Create a campaign
     ///
-    /// A draft: give it its list, look at what it would do, then start it. A misspelt field is
-    /// refused; other unknown fields are listed in `warnings`. Needs the scope `notices:send`.
+    /// Creates a draft. Next, upload a contact list, check the dry run and start the campaign. A
+    /// misspelt field is rejected; other unknown fields are listed in `warnings`. Requires the
+    /// `notices:send` scope.
     #[oai(
         path = "/api/v1/campaigns",
         method = "post",
@@ -80,8 +81,8 @@ impl CampaignsApi {
 
     /// List campaigns
     ///
-    /// The account's campaigns, newest first, page by page, with their counts. Needs the scope
-    /// `calls:read`.
+    /// Returns a page of the account's campaigns with their counts, newest first. Requires the
+    /// `calls:read` scope.
     #[oai(
         path = "/api/v1/campaigns",
         method = "get",
@@ -109,10 +110,10 @@ impl CampaignsApi {
         }))
     }
 
-    /// Read a campaign
+    /// Get a campaign
     ///
-    /// How far it is, and how it is defined. Cheap enough to be asked every second. Its calls are
-    /// listed by `/api/v1/calls` with `requestId`. Needs the scope `calls:read`.
+    /// Returns the campaign's progress and definition. You can poll it every second. To list its calls,
+    /// use `/api/v1/calls` with `requestId`. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId",
         method = "get",
@@ -131,13 +132,12 @@ impl CampaignsApi {
         Ok(Json(view.into()))
     }
 
-    /// Change a campaign
+    /// Update a campaign
     ///
-    /// The body is its whole definition, as reading it gives it. A draft or a paused campaign takes
-    /// another name, start, end, hours, holidays, zones, retries, caps and caller IDs; what it says, to
-    /// whom it tells what and its `cron` stay, and another one is refused with the field's name. Numbers
-    /// that wait are asked about by the new rules, those that are done stay done. Needs the scope
-    /// `notices:send`.
+    /// Send the complete definition, as returned by `getCampaign`. In a draft or paused campaign you
+    /// can change the name, start, end, calling hours, holidays, time zones, retries, caps, caller IDs
+    /// and `cdrUrl`. The message, the other callback settings and `cron` cannot change; the error names
+    /// the field. The new rules apply to pending numbers only. Requires the `notices:send` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId",
         method = "put",
@@ -158,13 +158,14 @@ impl CampaignsApi {
         Ok(Json(Campaign::with_warnings(view, body.warnings)))
     }
 
-    /// Upload a campaign's list
+    /// Upload a contact list
     ///
-    /// The body is a CSV, text or .xlsx file of at most 16 MiB: a header; a column `number`
-    /// (or `phone`, `mobile`, `号码`, `手机号` and similar); a column for each `{name}` of the contents;
-    /// `userdata` and `area` (an area code) if you like. It replaces the list before. A row that cannot be called is
-    /// not taken: `rejected.csv` gives it back with the reason. A draft takes it, and a paused recurring
-    /// campaign, for its runs from then on. Needs the scope `notices:send`.
+    /// Replaces the campaign's contact list. The body is a CSV, text or .xlsx file of at most 16 MiB
+    /// with a header row. It needs a `number` column (or `phone`, `mobile`, `号码`, `手机号` and similar)
+    /// and a column for each `{name}` in the contents. `userdata` and `area` (an area code) are
+    /// optional. Rows that cannot be called are listed in `rejected.csv` with the reason. The campaign
+    /// must be a draft, or a paused recurring campaign whose later runs use the new list. Requires the
+    /// `notices:send` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/numbers",
         method = "put",
@@ -183,11 +184,12 @@ impl CampaignsApi {
         uploaded(&app, &caller, campaign_id.0, ListKind::Whole, body).await
     }
 
-    /// Add to a campaign's list
+    /// Add to a contact list
     ///
-    /// The body is a list as for uploading one, such as the corrected rows of `rejected.csv`. Its numbers
-    /// come behind the others; one that the campaign has already is a duplicate, and stays as it is. A
-    /// draft takes them, and a paused campaign that is no run. Needs the scope `notices:send`.
+    /// Appends numbers to the campaign's contact list. The body has the same format as an upload, for
+    /// example the corrected rows of `rejected.csv`. A number that is already listed counts as a
+    /// duplicate and is unchanged. The campaign must be a draft, or a paused campaign that is not a run
+    /// of a recurring one. Requires the `notices:send` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/numbers",
         method = "post",
@@ -206,10 +208,10 @@ impl CampaignsApi {
         uploaded(&app, &caller, campaign_id.0, ListKind::More, body).await
     }
 
-    /// Preview a campaign's list
+    /// Preview a contact list
     ///
-    /// Reads a file as an upload does and stores nothing. Returns its columns, the first rows as they will
-    /// be spoken, counts and rejected rows. Needs the scope `notices:send`.
+    /// Parses a file as an upload would, without storing it. Returns its columns, the first rows as
+    /// they will be spoken, counts and rejected rows. Requires the `notices:send` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/numbers/preview",
         method = "post",
@@ -232,8 +234,8 @@ impl CampaignsApi {
 
     /// List a campaign's numbers
     ///
-    /// Each with what became of it or what it waits for, in the order of the list. Needs the scope
-    /// `calls:read`.
+    /// Returns each number with its outcome or the reason it is waiting, in list order. Requires the
+    /// `calls:read` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/numbers",
         method = "get",
@@ -268,8 +270,8 @@ impl CampaignsApi {
 
     /// Download a campaign's numbers
     ///
-    /// All of them as CSV: number, userdata, state, result, rule, calls, nextAt. Needs the scope
-    /// `calls:read`.
+    /// Returns all numbers as CSV with the columns number, userdata, state, result, rule, calls and
+    /// nextAt. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/numbers.csv",
         method = "get",
@@ -293,11 +295,11 @@ impl CampaignsApi {
         .await
     }
 
-    /// Download the rows that were not taken
+    /// Download rejected rows
     ///
-    /// The rows of the last list that were rejected, as CSV in the list's own columns, with
-    /// `rejectedReason` and `rejectedLine` behind them. Corrected, the file can be added to the list as it
-    /// is: these two are passed over. Needs the scope `calls:read`.
+    /// Returns the rejected rows of the last upload as CSV: the original columns, then `rejectedReason`
+    /// and `rejectedLine`. You can correct the file and add it to the list; these two columns are
+    /// ignored. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/rejected.csv",
         method = "get",
@@ -321,12 +323,12 @@ impl CampaignsApi {
         .await
     }
 
-    /// Try a campaign dry
+    /// Dry-run a campaign
     ///
-    /// What it would do, if it went on now, nobody answered and lines were free: who would be called
-    /// now, who in which hour, who not and by which rule, and whom the gate would refuse. A recurring one
-    /// is asked about its next time. It asks about every number that waits and changes nothing. Needs the
-    /// scope `calls:read`.
+    /// Evaluates every pending number as if the campaign ran now, lines were free and no call were
+    /// answered. Shows which numbers would be called now, called later (by hour), skipped by a campaign
+    /// rule or rejected by the outbound policy. A recurring campaign is evaluated for its next run.
+    /// Nothing is changed. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/plan",
         method = "get",
@@ -345,10 +347,10 @@ impl CampaignsApi {
         Ok(Json(plan.into()))
     }
 
-    /// Read a campaign's report
+    /// Get a campaign report
     ///
-    /// What came of it so far: numbers and calls by what they came to, how long was talked, and the
-    /// calls of each hour. Needs the scope `calls:read`.
+    /// Returns the results so far: numbers and calls by outcome, talk time and calls per hour. Requires
+    /// the `calls:read` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/report",
         method = "get",
@@ -367,10 +369,10 @@ impl CampaignsApi {
         Ok(Json(CampaignReport::from(&report)))
     }
 
-    /// Download a campaign's report
+    /// Download a campaign report
     ///
-    /// The calls of each hour and of all, as CSV: hour, calls, answered, confirmed, talkSeconds; hours
-    /// in the campaign's own zone. Needs the scope `calls:read`.
+    /// Returns hourly and total figures as CSV with the columns hour, calls, answered, confirmed and
+    /// talkSeconds. Hours are in the campaign's time zone. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/report.csv",
         method = "get",
@@ -392,8 +394,8 @@ impl CampaignsApi {
 
     /// Start a campaign
     ///
-    /// From now on its numbers are called as its rules say; of a recurring one, a run begins each
-    /// time that it comes round. A second time changes nothing. Needs the scope `notices:send`.
+    /// Starts dialling according to the campaign's rules. A recurring campaign starts a run at each
+    /// scheduled time. Repeating the request has no effect. Requires the `notices:send` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/start",
         method = "post",
@@ -413,8 +415,8 @@ impl CampaignsApi {
 
     /// Pause a campaign
     ///
-    /// No further number is called until it is resumed; calls that are under way go on to their end.
-    /// A second time changes nothing. Needs the scope `notices:send`.
+    /// Stops dialling until the campaign is resumed. Calls in progress continue. Repeating the request
+    /// has no effect. Requires the `notices:send` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/pause",
         method = "post",
@@ -434,8 +436,8 @@ impl CampaignsApi {
 
     /// Resume a campaign
     ///
-    /// A paused campaign goes on where it was. A second time changes nothing. Needs the scope
-    /// `notices:send`.
+    /// Continues a paused campaign where it stopped. Repeating the request has no effect. Requires the
+    /// `notices:send` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/resume",
         method = "post",
@@ -455,9 +457,9 @@ impl CampaignsApi {
 
     /// Cancel a campaign
     ///
-    /// No further number is called; calls that are under way go on to their end. Runs of a recurring
-    /// campaign that have begun go on: each is cancelled for itself. A second time changes nothing.
-    /// Needs the scope `notices:send`.
+    /// Stops dialling. Calls in progress continue. Runs of a recurring campaign that have already
+    /// started must be cancelled separately. Repeating the request has no effect. Requires the
+    /// `notices:send` scope.
     #[oai(
         path = "/api/v1/campaigns/:campaignId/cancel",
         method = "post",

@@ -91,7 +91,7 @@ pub(super) struct FlowsApi;
 impl FlowsApi {
     /// List a flow's versions
     ///
-    /// The last 50 versions with their documents. Needs the scope `settings:read`.
+    /// Returns the last 50 versions with their documents. Requires the `settings:read` scope.
     #[oai(
         path = "/api/v1/flows/:flow/versions",
         method = "get",
@@ -112,7 +112,7 @@ impl FlowsApi {
     /// Roll back a flow
     ///
     /// Validates an earlier document and saves it as a new version. Calls in progress keep their
-    /// version. Needs the scope `settings:write`.
+    /// version. Requires the `settings:write` scope.
     #[oai(
         path = "/api/v1/flows/:flow/rollback",
         method = "post",
@@ -138,7 +138,7 @@ impl FlowsApi {
     /// Validate a flow
     ///
     /// Lists a draft's problems, including unknown references and routing loops, without saving it.
-    /// Type errors come first, one per step. Needs the scope `settings:read`.
+    /// Type errors come first, one per step. Requires the `settings:read` scope.
     #[oai(
         path = "/api/v1/flow-validations",
         method = "post",
@@ -161,7 +161,7 @@ impl FlowsApi {
     /// Simulate a call through a flow
     ///
     /// Runs a stored or draft flow until it needs another input. To continue, send the request again
-    /// with that input added. Makes no call and no HTTP request. Needs the scope `settings:read`.
+    /// with that input added. Makes no call and no HTTP request. Requires the `settings:read` scope.
     #[oai(
         path = "/api/v1/flow-simulations",
         method = "post",

@@ -40,8 +40,8 @@ pub(super) struct ReportsApi;
 impl ReportsApi {
     /// Get the queue report
     ///
-    /// Service level, abandon rate and handle time by queue and interval. Covers up to 366 days by
-    /// day, and 31 days otherwise. Needs the scope `calls:read`.
+    /// Service level, abandon rate and handle time by queue and interval. Covers up to 366 days by day,
+    /// and 31 days otherwise. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/reports/queues",
         method = "get",
@@ -69,7 +69,7 @@ impl ReportsApi {
 
     /// Download the queue report
     ///
-    /// The queue report as CSV, with the same limits. Needs the scope `calls:read`.
+    /// The queue report as CSV, with the same limits. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/reports/queues.csv",
         method = "get",
@@ -97,7 +97,8 @@ impl ReportsApi {
 
     /// Get the agent report
     ///
-    /// Calls, handle time and time in each activity, for up to 366 days. Needs the scope `calls:read`.
+    /// Calls, handle time and time in each activity, for up to 366 days. Requires the `calls:read`
+    /// scope.
     #[oai(
         path = "/api/v1/reports/agents",
         method = "get",
@@ -119,7 +120,7 @@ impl ReportsApi {
 
     /// Download the agent report
     ///
-    /// The agent report as CSV, with the same limit. Needs the scope `calls:read`.
+    /// The agent report as CSV, with the same limit. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/reports/agents.csv",
         method = "get",
@@ -141,7 +142,7 @@ impl ReportsApi {
 
     /// List an agent's state history
     ///
-    /// Newest first. The agent was signed off between periods. Needs the scope `calls:read`.
+    /// Newest first. The agent was signed off between periods. Requires the `calls:read` scope.
     #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     #[oai(
         path = "/api/v1/agents/:agentNumber/history",

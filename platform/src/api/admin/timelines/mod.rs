@@ -40,12 +40,12 @@ pub(super) struct TimelinesApi;
 
 #[OpenApi]
 impl TimelinesApi {
-    /// Read a conversation's timeline
+    /// Get a conversation's timeline
     ///
-    /// Everything of one conversation of any kind in one ordered story, waiting, under way or over: the
-    /// request that caused it, the gate's decision, what happened to each leg, prompts and keys, what the
-    /// media were like, recordings, and every try at every callback. Needs the scope `calls:read`;
-    /// recordings and callbacks are shown to whoever may read them.
+    /// Returns the ordered history of a queued, active or ended conversation of any type: the request,
+    /// the policy decision, leg events, prompts, key presses, media quality, recordings and callback
+    /// attempts. Requires the `calls:read` scope. Recordings and callbacks are included only if the
+    /// credential can read them.
     #[oai(
         path = "/api/v1/conversations/:conversationId/timeline",
         method = "get",
@@ -66,8 +66,8 @@ impl TimelinesApi {
 
     /// List live conversations
     ///
-    /// The account's conversations of every kind that are under way, on whichever node, newest first. Those
-    /// that still wait in the queue are not among them. Needs the scope `calls:read`.
+    /// Returns the account's active conversations of all types on all nodes, newest first. Queued
+    /// conversations are excluded. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/live-conversations",
         method = "get",
@@ -87,12 +87,11 @@ impl TimelinesApi {
         Ok(Json(LiveConversations { conversations }))
     }
 
-    /// Follow a conversation
+    /// Stream a conversation's timeline
     ///
-    /// As server-sent events: first what has happened, then what happens, then how its callbacks were
-    /// taken, and `end`. It may be followed from the moment that its request was accepted. At the limit of
-    /// streams of the account or the conversation it is refused with `too_many_streams`. Needs the scope
-    /// `calls:read`.
+    /// Sends server-sent events: past events, live events, callback results and finally `end`. The
+    /// stream is available as soon as the request is accepted. Fails with `too_many_streams` at the
+    /// account's or conversation's stream limit. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/conversations/:conversationId/events",
         method = "get",
