@@ -1,62 +1,62 @@
 /// The chapters of the description.
 #[derive(poem_openapi::Tags)]
 pub(super) enum Tags {
-    /// The published surface: a notice to one number or to many.
+    /// Published API: send a voice notification to one or many numbers.
     #[oai(rename = "Voice notices")]
     VoiceNotices,
-    /// The published surface: a code, spelled to one number.
+    /// Published API: send a voice verification code to one number.
     #[oai(rename = "Voice captchas")]
     VoiceCaptchas,
-    /// The published surface: what became of calls.
+    /// Published API: query call results.
     Calls,
-    /// The admin API: how far notices to many numbers are; pausing, resuming and cancelling them.
+    /// Admin API: track, pause, resume and cancel batch notifications.
     Batches,
-    /// The admin API: notices to a list of numbers by rules, what came of them, and whom not to call.
+    /// Admin API: outbound campaigns, their reports and the do-not-call list.
     Campaigns,
-    /// The published surface: two phones that are connected, and third parties.
+    /// Published API: connect two phones and add a third party.
     #[oai(rename = "Click to call")]
     ClickToCall,
-    /// The admin API: recordings of calls.
+    /// Admin API: call recordings.
     Recordings,
-    /// The admin API: tokens with which web pages dial.
+    /// Admin API: tokens that let web pages place calls.
     #[oai(rename = "Browser tokens")]
     BrowserTokens,
-    /// The admin API: call records and timelines.
+    /// Admin API: call records and timelines.
     #[oai(rename = "Call records")]
     CallRecords,
-    /// The admin API: the callbacks that we sent you, every attempt at them, and sending them again.
+    /// Admin API: inspect and resend callbacks and their delivery attempts.
     #[oai(rename = "Callback deliveries")]
     CallbackDeliveries,
-    /// The admin API: users who sign in, and their sessions.
+    /// Admin API: user sign-in and sessions.
     #[oai(rename = "Sign-in")]
     SignIn,
-    /// The admin API: who may sign in, and what they may do.
+    /// Admin API: users and their roles.
     Users,
-    /// The admin API: keys that may do a part of what the account's token may.
+    /// Admin API: keys with a subset of the account token's permissions.
     #[oai(rename = "API keys")]
     ApiKeys,
-    /// The admin API: other tokens and other signing secrets in place of those in use.
+    /// Admin API: rotate account tokens and signing secrets.
     Secrets,
-    /// The admin API: who changed what, and the requests that programs made.
+    /// Admin API: the audit log and the API request log.
     Audit,
-    /// The admin API: the recordings that notices play.
+    /// Admin API: audio files for notifications.
     #[oai(rename = "Media library")]
     Media,
-    /// The admin API: what sends requests, with its callback addresses.
+    /// Admin API: applications and their callback URLs.
     Applications,
-    /// The admin API: the numbers that callees see, and those that can be called.
+    /// Admin API: caller IDs and inbound numbers.
     Numbers,
-    /// The admin API: who answers callers, where they wait, and what they go through first.
+    /// Admin API: agents, queues and IVR flows.
     #[oai(rename = "Contact centre")]
     ContactCentre,
-    /// The admin API: the tenants, and the limits that hold for them.
+    /// Admin API: tenants and their limits.
     Accounts,
-    /// The admin API: config as code. For the platform's operator.
+    /// Admin API: configuration as code. For platform operators only.
     Configuration,
-    /// The admin API: nodes, database, disk. For the platform's operator.
+    /// Admin API: node, database and disk status. For platform operators only.
     System,
-    /// The admin API: the carriers' state, load and draining. For the platform's operator.
+    /// Admin API: trunk state, load and draining. For platform operators only.
     Trunks,
-    /// The admin API: background work, and what was given up. For the platform's operator.
+    /// Admin API: background jobs and dead letters. For platform operators only.
     Jobs,
 }

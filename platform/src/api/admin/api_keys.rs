@@ -18,7 +18,7 @@ use super::query::{page, shown};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
-/// What a key may do.
+/// A permission of an API key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "Scope")]
 enum KeyScope {
@@ -91,39 +91,39 @@ impl From<KeyScope> for Scope {
     }
 }
 
-/// A key to be minted.
+/// The API key to create.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct NewApiKey {
-    /// For people: what it is for.
+    /// A label that describes the key's purpose.
     #[oai(validator(min_length = 1, max_length = 128))]
     label: String,
-    /// What it may do; at least one.
+    /// The key's scopes. At least one is required.
     #[oai(validator(min_items = 1))]
     scopes: Vec<KeyScope>,
-    /// The only addresses that it may be used from: up to 64 addresses and ranges, such as
-    /// `203.0.113.0/24`, `2001:db8::/32` and `198.51.100.7`. Absent or empty: from everywhere. Browser
-    /// tokens that it mints are not bound by them, because the pages that show those are elsewhere.
+    /// Up to 64 allowed IP addresses or ranges, such as `203.0.113.0/24`, `2001:db8::/32` and
+    /// `198.51.100.7`. If omitted or empty, any address is allowed. The restriction does not apply to
+    /// browser tokens that the key creates.
     allowed_addresses: Option<Vec<String>>,
 }
 
-/// A fresh key.
+/// A newly created API key.
 #[derive(Debug, Object)]
 struct MintedApiKey {
-    /// By which it is revoked.
+    /// The ID used to revoke the key.
     id: String,
-    /// The key. It is shown this once and can never be read again.
+    /// The secret key. It is returned only once.
     key: String,
 }
 
-/// A key, without its secret.
+/// An API key, without its secret.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct ApiKey {
     id: String,
     label: String,
     scopes: Vec<String>,
-    /// The only addresses that it may be used from; absent: from everywhere.
+    /// The allowed IP addresses. Absent if any address is allowed.
     #[oai(skip_serializing_if_is_none)]
     allowed_addresses: Option<Vec<String>>,
     created_at: String,
@@ -135,23 +135,23 @@ struct ApiKey {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct ApiKeyList {
-    /// Newest first, revoked ones too.
+    /// Newest first, including revoked keys.
     api_keys: Vec<ApiKey>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 
 #[derive(ApiResponse)]
 enum MintedAnswer {
-    /// The key was minted.
+    /// The key was created.
     #[oai(status = 201)]
     Minted(Json<MintedApiKey>),
 }
 
 #[derive(ApiResponse)]
 enum RevokedAnswer {
-    /// The key authenticates nobody any more.
+    /// The key was revoked.
     #[oai(status = 204)]
     Revoked,
 }
@@ -191,7 +191,8 @@ impl ApiKeysApi {
         &self,
         caller: Caller<ManageKeys>,
         app: Data<&App>,
-        /// Makes a repeat safe: the same request with the same key is answered the same, and done once.
+        /// Makes retries safe. A repeated request with the same key runs once and gets the same
+        /// response.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<NewApiKey>,
@@ -220,9 +221,9 @@ impl ApiKeysApi {
         &self,
         caller: Caller<ManageKeys>,
         app: Data<&App>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<ApiKeyList>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;

@@ -20,43 +20,43 @@ use crate::api::tags::Tags;
 /// Documents carry their media files: several of the largest (32 MiB each, in base64) fit.
 const APPLY_BYTES: usize = 128 * 1024 * 1024;
 
-/// Documents to be applied.
+/// The documents to apply.
 #[derive(Object)]
 struct ApplyRequest {
-    /// Documents as `yunling apply` reads and packs them: `{set, set_given, resources: [{kind, account, key, doc,
-    /// secrets, blob, origin}]}`, secrets in the clear.
+    /// Documents as packed by `yunling apply`: `{set, set_given, resources: [{kind, account, key, doc,
+    /// secrets, blob, origin}]}`. Secrets are in plain text.
     files: Vec<Any<Value>>,
     #[oai(default)]
     options: ApplyOptions,
 }
 
-/// How to apply.
+/// Options for applying documents.
 #[derive(Default, Object)]
 struct ApplyOptions {
-    /// Where both sides changed a field, take the file's.
+    /// Resolves conflicts in favour of the file.
     #[oai(default)]
     force: bool,
-    /// Delete what a file set applied earlier and does not name any more. Refused for a file whose
-    /// `set_given` is not true: nobody chose its set.
+    /// Deletes resources that the file set applied earlier and no longer contains. Rejected unless the
+    /// file's `set_given` is true, meaning that its set was chosen explicitly.
     #[oai(default)]
     prune: bool,
 }
 
-/// What was done, or with `plan` would be.
+/// The changes made or, with `plan`, the changes that would be made.
 #[derive(Object)]
 struct ApplyAnswer {
     /// For people.
     text: String,
-    /// Whether fields were changed on both sides and stay as they are stored.
+    /// Whether any field changed on both sides. Such fields keep their stored value.
     conflicts: bool,
-    /// The same as data: a step a resource.
+    /// The plan as data, with one step per resource.
     plan: Any<Value>,
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[oai(skip_serializing_if_is_none)]
     minted: Option<Vec<MintedSecret>>,
 }
 
-/// A secret that was minted.
+/// A generated secret.
 #[derive(Object)]
 struct MintedSecret {
     kind: String,
@@ -108,7 +108,7 @@ impl ApplyApi {
         &self,
         operator: OperatorCaller,
         app: Data<&App>,
-        /// Only say what would be done.
+        /// Returns the planned changes without applying them.
         plan: Query<Option<bool>>,
         body: JsonBody<ApplyRequest, APPLY_BYTES>,
     ) -> Result<Json<ApplyAnswer>, Problem> {

@@ -17,33 +17,33 @@ use super::caller::{Caller, OperatorCaller};
 use super::query::{page, range, shown};
 use crate::api::tags::Tags;
 
-/// A change.
+/// An audit log entry.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct AuditEntry {
     id: String,
     at: String,
-    /// The account whose object was changed; absent in an account's own log, and for the platform's own
+    /// The account that owns the changed object. Absent in an account's own log and for platform
     /// objects.
     #[oai(skip_serializing_if_is_none)]
     account_sid: Option<String>,
-    /// Who: a credential, a user, a set of files.
+    /// The actor: a credential, user or file set.
     who: String,
-    /// What was done, such as `api_key.mint` or `resource.update`.
+    /// The action, such as `api_key.mint` or `resource.update`.
     action: String,
-    /// To what, such as `application/demo`.
+    /// The changed object, such as `application/demo`.
     object: String,
-    /// The change itself, without secrets.
+    /// Details of the change, without secrets.
     detail: Any<Value>,
 }
 
-/// A page of changes.
+/// A page of audit log entries.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct AuditPage {
     /// Newest first.
     entries: Vec<AuditEntry>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
@@ -92,19 +92,19 @@ impl AuditApi {
         &self,
         caller: Caller<ReadAudit>,
         app: Data<&App>,
-        /// Made by somebody whose name holds this.
+        /// Filter by part of the actor's name.
         who: Query<Option<String>>,
-        /// What was done begins so: `api_key` finds `api_key.mint` and `api_key.revoke`.
+        /// Filter by action prefix. `api_key` matches `api_key.mint` and `api_key.revoke`.
         action: Query<Option<String>>,
-        /// What was changed begins so.
+        /// Filter by object prefix.
         object: Query<Option<String>>,
-        /// Made at this time or later (RFC 3339).
+        /// Only changes at or after this time (RFC 3339).
         since: Query<Option<String>>,
-        /// Made before this time (RFC 3339).
+        /// Only changes before this time (RFC 3339).
         until: Query<Option<String>>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<AuditPage>, Problem> {
         let at = range(since.0.as_deref(), until.0.as_deref())?;
@@ -129,22 +129,22 @@ impl AuditApi {
         &self,
         operator: OperatorCaller,
         app: Data<&App>,
-        /// Only in this account.
+        /// Filter by account.
         #[oai(name = "accountSid")]
         account_sid: Query<Option<String>>,
-        /// Made by somebody whose name holds this.
+        /// Filter by part of the actor's name.
         who: Query<Option<String>>,
-        /// What was done begins so.
+        /// Filter by action prefix.
         action: Query<Option<String>>,
-        /// What was changed begins so.
+        /// Filter by object prefix.
         object: Query<Option<String>>,
-        /// Made at this time or later (RFC 3339).
+        /// Only changes at or after this time (RFC 3339).
         since: Query<Option<String>>,
-        /// Made before this time (RFC 3339).
+        /// Only changes before this time (RFC 3339).
         until: Query<Option<String>>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<AuditPage>, Problem> {
         let at = range(since.0.as_deref(), until.0.as_deref())?;

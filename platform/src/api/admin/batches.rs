@@ -17,55 +17,55 @@ use super::caller::Caller;
 use super::query::{page, shown};
 use crate::api::tags::Tags;
 
-/// A notice to many numbers.
+/// A batch voice notification.
 #[derive(Debug, Object)]
 #[oai(rename = "Batch", rename_all = "camelCase")]
 struct Batch {
-    /// The `requestid` of its answer.
+    /// The `requestid` returned when the request was accepted.
     request_id: String,
     /// The appid.
     application: String,
-    /// `running`, `paused`, `cancelled` or `finished`. A cancelled one is over when `finishedAt` is
-    /// there.
+    /// `running`, `paused`, `cancelled` or `finished`. A cancelled batch has ended once `finishedAt` is
+    /// set.
     state: String,
     created_at: String,
-    /// When its last number had its result.
+    /// When the last number got its result.
     #[oai(skip_serializing_if_is_none)]
     finished_at: Option<String>,
-    /// Its numbers, each counted once. The counts below add up to it.
+    /// The count of distinct numbers, which is the sum of the counts by outcome.
     total: u32,
-    /// Entries that were dropped because they named a number again.
+    /// The number of duplicate entries dropped.
     duplicates: u32,
     counts: BatchCounts,
-    /// Results a second over the last minute.
+    /// Results per second over the last minute.
     rate_per_s: f64,
-    /// When it is likely to be over at this rate; absent where nothing goes on.
+    /// The estimated end time at the current rate. Absent if the batch is not progressing.
     #[oai(skip_serializing_if_is_none)]
     estimated_end_at: Option<String>,
-    /// While it stands still outside of the hours in which batches may call: when it goes on by itself.
+    /// When the batch resumes automatically, if it is waiting for the allowed calling hours.
     #[oai(skip_serializing_if_is_none)]
     closed_until: Option<String>,
 }
 
-/// A batch's numbers by what became of them.
+/// A batch's numbers by outcome.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct BatchCounts {
-    /// They wait for their turn or for a line.
+    /// Waiting for their turn or for a line.
     waiting: u32,
-    /// Their calls are under way.
+    /// Calls in progress.
     in_progress: u32,
-    /// Somebody answered.
+    /// Answered.
     answered: u32,
-    /// It rang, and nobody answered.
+    /// Rang without an answer.
     unanswered: u32,
-    /// They were dialled in vain.
+    /// Dialled but failed.
     failed: u32,
-    /// A rule or a limit let no call through.
+    /// Blocked by a rule or limit.
     refused: u32,
-    /// No numbers that can be called.
+    /// Invalid numbers.
     invalid: u32,
-    /// The batch was cancelled before their turn.
+    /// Cancelled before dialling.
     cancelled: u32,
 }
 
@@ -104,7 +104,7 @@ impl From<BatchView> for Batch {
 struct BatchPage {
     /// Newest first.
     batches: Vec<Batch>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
@@ -128,9 +128,9 @@ impl BatchesApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<BatchPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;
@@ -156,7 +156,7 @@ impl BatchesApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The batch: the `requestid` of its answer.
+        /// The batch's `requestid`.
         #[oai(name = "batchId")]
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {
@@ -178,7 +178,7 @@ impl BatchesApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// The batch: the `requestid` of its answer.
+        /// The batch's `requestid`.
         #[oai(name = "batchId")]
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {
@@ -199,7 +199,7 @@ impl BatchesApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// The batch: the `requestid` of its answer.
+        /// The batch's `requestid`.
         #[oai(name = "batchId")]
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {
@@ -221,7 +221,7 @@ impl BatchesApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// The batch: the `requestid` of its answer.
+        /// The batch's `requestid`.
         #[oai(name = "batchId")]
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {

@@ -3,7 +3,7 @@
 use poem_openapi::Object;
 use yunling_domain::words::Words;
 
-/// The same in Chinese and English.
+/// A text in Chinese and English.
 #[derive(Debug, Object)]
 pub(super) struct Bilingual {
     zh: String,

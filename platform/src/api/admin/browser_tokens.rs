@@ -18,39 +18,39 @@ use super::query::shown;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
-/// What a token is to allow. Every field may be left out.
+/// Restrictions for a browser token. All fields are optional.
 #[derive(Debug, Object)]
 #[oai(rename = "NewBrowserToken", rename_all = "camelCase")]
 struct NewToken {
-    /// Whom it is for, such as an agent's number in your own system: all tokens of one subject see and
-    /// end the same conversations. Absent: nobody else's.
+    /// The token's user, such as an agent ID in your system. Tokens with the same subject can read and
+    /// end the same conversations. If omitted, the token shares its conversations with no other.
     #[oai(validator(max_length = 64))]
     subject: Option<String>,
-    /// The only number that the page may call from.
+    /// The only caller number that the page can use.
     caller: Option<String>,
-    /// The `userData` of what the page dials.
+    /// The `userData` for calls placed by the page.
     user_data: Option<String>,
-    /// How long it holds, seconds: 1 to 3600, 600 where absent.
+    /// The lifetime in seconds, 1 to 3600. Default: 600.
     ttl_s: Option<u32>,
     /// Lets the page pass the token to PhoneKit as this agent, in place of `pwd`.
     agent_no: Option<String>,
 }
 
-/// A fresh token.
+/// A new token.
 #[derive(Debug, Object)]
 #[oai(rename = "BrowserToken", rename_all = "camelCase")]
 struct Token {
     /// For `Authorization: Bearer`.
     token: String,
-    /// Whom it is for.
+    /// The token's subject.
     subject: String,
-    /// Until when it holds.
+    /// The expiry time.
     expires_at: String,
 }
 
 #[derive(ApiResponse)]
 enum Minted {
-    /// The token. It is shown only here.
+    /// The token. It is returned only once.
     #[oai(status = 201)]
     Created(Json<Token>),
 }
@@ -79,7 +79,8 @@ impl BrowserTokensApi {
         /// The application.
         #[oai(name = "applicationSid")]
         application_sid: Path<String>,
-        /// Makes a repeat safe: the same request with the same key is answered the same, and done once.
+        /// Makes retries safe. A repeated request with the same key runs once and gets the same
+        /// response.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<NewToken>,

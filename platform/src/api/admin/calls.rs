@@ -23,7 +23,7 @@ use super::query::{page, range, shown};
 use crate::api::tags::Tags;
 use crate::api::voice::live_state;
 
-/// One call: a leg of a conversation.
+/// A call: one leg of a conversation.
 #[derive(Debug, Object)]
 #[oai(rename = "Call", rename_all = "camelCase")]
 struct Call {
@@ -34,51 +34,51 @@ struct Call {
     application: String,
     /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
     state: String,
-    /// In E.164 where such a form exists.
+    /// The called number, in E.164 if possible.
     to: String,
-    /// The line number shown, in E.164 where such a form exists.
+    /// The caller ID, in E.164 if possible.
     #[oai(skip_serializing_if_is_none)]
     from: Option<String>,
-    /// The line that it was last dialled on.
+    /// The last trunk used.
     #[oai(skip_serializing_if_is_none)]
     trunk: Option<String>,
     #[oai(skip_serializing_if_is_none)]
     started_at: Option<String>,
-    /// The first 180 or 183.
+    /// The time of the first 180 or 183 response.
     #[oai(skip_serializing_if_is_none)]
     ring_at: Option<String>,
     #[oai(skip_serializing_if_is_none)]
     answered_at: Option<String>,
     #[oai(skip_serializing_if_is_none)]
     ended_at: Option<String>,
-    /// Seconds from the answer to the end.
+    /// Talk time in seconds, from answer to hang-up.
     #[oai(skip_serializing_if_is_none)]
     duration_s: Option<u32>,
-    /// 0 if and only if the callee answered.
+    /// 0 if the callee answered, otherwise 1.
     #[oai(skip_serializing_if_is_none)]
     result: Option<u8>,
-    /// 1 not answered in time, 2 any other failure.
+    /// 1 for a ring timeout, 2 for any other failure.
     #[oai(skip_serializing_if_is_none)]
     reason: Option<u8>,
     /// `completed`, `no-answer`, `time-out` or `failed`.
     #[oai(skip_serializing_if_is_none)]
     cause: Option<String>,
-    /// Whose fault it was: `nobody`, `callee`, `trunk`, `platform`, …
+    /// The party responsible for a failure: `nobody`, `callee`, `trunk`, `platform`, …
     #[oai(skip_serializing_if_is_none)]
     fault: Option<String>,
     /// The final SIP status.
     #[oai(skip_serializing_if_is_none)]
     sip_code: Option<u16>,
-    /// The Q.850 cause, where the network gave one.
+    /// The Q.850 cause, if the network sent one.
     #[oai(skip_serializing_if_is_none)]
     q850: Option<u8>,
-    /// The confirming key.
+    /// The confirmation key that was pressed.
     #[oai(skip_serializing_if_is_none)]
     input_key: Option<String>,
-    /// The rule of the gate that decided.
+    /// The outbound policy rule that decided the call.
     #[oai(skip_serializing_if_is_none)]
     rule: Option<String>,
-    /// What was measured of its media.
+    /// Media statistics.
     #[oai(skip_serializing_if_is_none)]
     figures: Option<Any<Value>>,
     /// In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
@@ -166,32 +166,32 @@ impl From<Attempt> for Call {
 struct CallPage {
     /// Newest first.
     calls: Vec<Call>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 
-/// The whole story of a conversation.
+/// A conversation with its events.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct Conversation {
     conversation_id: String,
-    /// In the order in which they happened.
+    /// In chronological order.
     events: Vec<TimelineEvent>,
-    /// Where its SIP messages are, if they were kept.
+    /// The location of the SIP trace, if it was stored.
     #[oai(skip_serializing_if_is_none)]
     sip: Option<String>,
 }
 
-/// One thing that happened.
+/// A timeline event.
 #[derive(Debug, Object)]
 struct TimelineEvent {
-    /// Its place in the conversation, from 0.
+    /// The position in the conversation, from 0.
     seq: u32,
     at: String,
-    /// What happened: `accepted`, `dialling`, `ringing`, `answered`, `key_pressed`, …
+    /// The event type: `accepted`, `dialling`, `ringing`, `answered`, `key_pressed`, …
     kind: String,
-    /// What else is known of it; depends on `kind`.
+    /// Event details, which depend on `kind`.
     detail: Any<Value>,
 }
 
@@ -233,31 +233,31 @@ impl CallsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// Of this application.
+        /// Filter by application.
         application: Query<Option<String>>,
-        /// Of this request.
+        /// Filter by request ID.
         #[oai(name = "requestId")]
         request_id: Query<Option<String>>,
-        /// To this number, in any form.
+        /// Filter by called number, in any format.
         to: Query<Option<String>>,
-        /// With this caller ID, or from this inbound caller, in any form.
+        /// Filter by caller ID or inbound caller, in any format.
         from: Query<Option<String>>,
-        /// 0 answered, 1 not.
+        /// 0 for answered, 1 for not answered.
         result: Query<Option<u8>>,
-        /// Begun at this time or later (RFC 3339).
+        /// Started at or after this time (RFC 3339).
         since: Query<Option<String>>,
-        /// Begun before this time (RFC 3339).
+        /// Started before this time (RFC 3339).
         until: Query<Option<String>>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
-        /// Of this call type. Not indexed: combine it with a time range.
+        /// Filter by call type. Not indexed: combine it with a time range.
         #[oai(name = "callType")]
         call_type: Query<Option<CallType>>,
-        /// Legs of the agent with this number.
+        /// Filter by agent number.
         agent: Query<Option<String>>,
-        /// Legs that came through this queue.
+        /// Filter by queue.
         queue: Query<Option<String>>,
     ) -> Result<Json<CallPage>, Problem> {
         if result.0.is_some_and(|result| result > 1) {
@@ -297,7 +297,7 @@ impl CallsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The call.
+        /// The call ID.
         #[oai(name = "callId")]
         call_id: Path<String>,
     ) -> Result<Json<Call>, Problem> {
@@ -321,7 +321,7 @@ impl CallsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The conversation.
+        /// The conversation ID.
         #[oai(name = "conversationId")]
         conversation_id: Path<String>,
     ) -> Result<Json<Conversation>, Problem> {

@@ -12,40 +12,41 @@ use yunling_store::cdrs::CdrFilter;
 
 use super::query::{range, shown};
 
-/// Which records; conditions are joined by "and". One that we do not know is refused: overlooked, it
-/// would pick more than is wanted.
+/// Record filters, combined with AND. Unknown filters are rejected, because ignoring one would match
+/// too many records.
 #[derive(Debug, Default, Object)]
 #[oai(rename = "CdrConditions", rename_all = "camelCase", deny_unknown_fields)]
 pub(super) struct Conditions {
-    /// Of this application.
+    /// Filter by application.
     pub(super) application: Option<String>,
-    /// Of this request.
+    /// Filter by request ID.
     pub(super) request_id: Option<String>,
-    /// Of this kind.
+    /// Filter by call type.
     pub(super) call_type: Option<CallType>,
-    /// One of whose legs called this number, in any form: a click's caller or callee.
+    /// Filter by any leg's called number, in any format. Matches both the caller and the callee of a
+    /// click-to-call.
     pub(super) to: Option<String>,
-    /// One of whose legs showed this line number, in any form.
+    /// Filter by any leg's caller ID, in any format.
     pub(super) from: Option<String>,
-    /// One of whose legs called the agent of this number (`agentNo`).
+    /// Filter by any leg's agent number (`agentNo`).
     pub(super) agent: Option<String>,
-    /// One of whose legs came through the queue of this name.
+    /// Filter by any leg's queue name.
     pub(super) queue: Option<String>,
-    /// One of whose legs was last dialled on this trunk.
+    /// Filter by any leg's last trunk.
     pub(super) trunk: Option<String>,
-    /// One of whose legs has this cause.
+    /// Filter by any leg's cause.
     pub(super) cause: Option<Cause>,
-    /// 0 the callee answered, 1 not.
+    /// 0 if the callee answered, otherwise 1.
     pub(super) result: Option<u8>,
-    /// Click-to-call that ended so, 0 to 5.
+    /// Filter by click-to-call hang-up reason, 0 to 5.
     pub(super) bye_type: Option<u8>,
-    /// Begun at this time or later (RFC 3339).
+    /// Started at or after this time (RFC 3339).
     pub(super) since: Option<String>,
-    /// Begun before this time (RFC 3339).
+    /// Started before this time (RFC 3339).
     pub(super) until: Option<String>,
 }
 
-/// What was asked for.
+/// The call type.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename_all = "lowercase")]
 pub(super) enum CallType {
@@ -53,7 +54,7 @@ pub(super) enum CallType {
     Notice,
     /// A captcha.
     Captcha,
-    /// A notice to many numbers.
+    /// A batch voice notification.
     Batch,
     /// Two phones that are connected.
     Click,

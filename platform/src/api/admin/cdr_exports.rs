@@ -25,7 +25,7 @@ use crate::api::download::DownloadAnswer;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
-/// What becomes of the records.
+/// The export's output format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "CdrExportFormat", rename_all = "lowercase")]
 enum Format {
@@ -61,7 +61,7 @@ impl From<ExportFormat> for Format {
     }
 }
 
-/// A file's format.
+/// A file format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "CdrFileFormat", rename_all = "lowercase")]
 enum FileFormat {
@@ -94,20 +94,20 @@ pub(super) struct CdrExport {
     date_cells: Option<bool>,
     /// `waiting`, `running`, `ready`, `failed`, `cancelled` or `expired`.
     state: String,
-    /// Which records.
+    /// The record filters.
     conditions: Any<Value>,
-    /// The schedule that it comes from.
+    /// The schedule that created the export.
     #[oai(skip_serializing_if_is_none)]
     schedule_id: Option<String>,
-    /// The application whose `cdr_url` is told when it is ready, or has failed.
+    /// The application whose `cdr_url` is notified when the export is ready or fails.
     #[oai(skip_serializing_if_is_none)]
     notify_application: Option<String>,
     created_at: String,
-    /// Records so far. There is no total: nothing is counted beforehand.
+    /// The number of records written so far. The total is not known in advance.
     records: u64,
-    /// The file's length so far.
+    /// The file size so far, in bytes.
     octets: u64,
-    /// The start of the last record so far. The newest come first: what is older is still to come.
+    /// The start time of the last record written. Records are written newest first.
     #[oai(skip_serializing_if_is_none)]
     reached_at: Option<String>,
     #[oai(skip_serializing_if_is_none)]
@@ -115,11 +115,11 @@ pub(super) struct CdrExport {
     /// When the file is deleted.
     #[oai(skip_serializing_if_is_none)]
     expires_at: Option<String>,
-    /// Why it came to nothing.
+    /// The failure reason.
     #[oai(skip_serializing_if_is_none)]
     failure: Option<String>,
-    /// Of a file that is ready: a fresh link for whoever has no credentials; it expires. Absent where
-    /// the file shows what the credential may not see.
+    /// A new, expiring download link that needs no credentials. Absent if the file is not ready or
+    /// contains data that the credential cannot read.
     #[oai(skip_serializing_if_is_none)]
     url: Option<String>,
 }
@@ -152,12 +152,12 @@ impl CdrExport {
 struct CdrExportPage {
     /// Newest first.
     exports: Vec<CdrExport>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 
-/// An export that is ordered.
+/// The export to create.
 #[derive(Debug, Default, Object)]
 #[oai(rename = "CdrExportOrder", rename_all = "camelCase", deny_unknown_fields)]
 struct Order {
@@ -165,34 +165,34 @@ struct Order {
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
     #[oai(skip_serializing_if_is_none)]
     date_cells: Option<bool>,
-    /// The same as those of the list; absent: every record.
+    /// The same filters as in the CDR search. Default: all records.
     conditions: Option<Conditions>,
-    /// An application's `appSid`: its `cdr_url` gets the signed callback `cdr.export` when the file is
-    /// ready, or has failed. Needs the scope `deliveries:resend` besides.
+    /// The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when the
+    /// file is ready or fails. Also requires the `deliveries:resend` scope.
     notify_application: Option<String>,
 }
 
-/// An export that comes again.
+/// A recurring export.
 #[derive(Debug, Object)]
 #[oai(rename = "CdrExportSchedule", rename_all = "camelCase")]
 struct CdrExportSchedule {
     id: String,
-    /// Minute, hour, day of the month, month, day of the week.
+    /// A cron expression: minute, hour, day of month, month and day of week.
     cron: String,
-    /// The zone of these.
+    /// The time zone of `cron`.
     zone: String,
     format: Format,
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
     #[oai(skip_serializing_if_is_none)]
     date_cells: Option<bool>,
-    /// Which records.
+    /// The record filters.
     conditions: Any<Value>,
     created_at: String,
-    /// Calls that began before are covered by the exports until now.
+    /// Exports so far cover the calls that started before this time.
     covered_to: String,
-    /// The end of what the next export covers.
+    /// The end of the period that the next export covers.
     next_at: String,
-    /// The application whose `cdr_url` is told of each.
+    /// The application whose `cdr_url` is notified of each export.
     #[oai(skip_serializing_if_is_none)]
     notify_application: Option<String>,
 }
@@ -222,44 +222,44 @@ struct CdrExportSchedules {
     schedules: Vec<CdrExportSchedule>,
 }
 
-/// A schedule that is wanted.
+/// The export schedule to create.
 #[derive(Debug, Default, Object)]
 #[oai(rename = "CdrExportScheduleOrder", rename_all = "camelCase", deny_unknown_fields)]
 struct ScheduleRequest {
-    /// Minute, hour, day of the month, month, day of the week: `0 2 * * *` is two o'clock each night.
+    /// Minute, hour, day of month, month and day of week. `0 2 * * *` runs daily at 02:00.
     cron: Option<String>,
-    /// The zone of these, such as `Asia/Shanghai`; absent: the account's.
+    /// The time zone of `cron`, such as `Asia/Shanghai`. Default: the account's.
     zone: Option<String>,
-    /// `push` needs the scope `deliveries:resend` besides.
+    /// The output format. `push` also requires the `deliveries:resend` scope.
     format: Option<Format>,
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
     #[oai(skip_serializing_if_is_none)]
     date_cells: Option<bool>,
-    /// The same as those of the list. `since` and `until` are the schedule's: each export covers what
-    /// began since the one before.
+    /// The same filters as in the CDR search. The schedule sets `since` and `until`: each export covers
+    /// the calls that started since the previous one.
     conditions: Option<Conditions>,
-    /// An application's `appSid`: its `cdr_url` gets the signed callback `cdr.export` when an export is
-    /// ready, or has failed. Needs the scope `deliveries:resend` besides.
+    /// The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when an
+    /// export is ready or fails. Also requires the `deliveries:resend` scope.
     notify_application: Option<String>,
 }
 
 #[derive(ApiResponse)]
 enum Ordered {
-    /// Stored. It is written in the background.
+    /// The export was accepted and runs in the background.
     #[oai(status = 202)]
     Accepted(Json<CdrExport>),
 }
 
 #[derive(ApiResponse)]
 enum Scheduled {
-    /// Stored.
+    /// The schedule was created.
     #[oai(status = 201)]
     Created(Json<CdrExportSchedule>),
 }
 
 #[derive(ApiResponse)]
 enum Gone {
-    /// It is gone.
+    /// The schedule was deleted.
     #[oai(status = 204)]
     NoContent,
 }
@@ -284,7 +284,8 @@ impl CdrExportsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// Makes a repeat safe: the same request with the same key is answered the same, and done once.
+        /// Makes retries safe. A repeated request with the same key runs once and gets the same
+        /// response.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<Order>,
@@ -312,9 +313,9 @@ impl CdrExportsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<CdrExportPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;
@@ -342,7 +343,7 @@ impl CdrExportsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The export.
+        /// The export ID.
         #[oai(name = "exportId")]
         export_id: Path<String>,
     ) -> Result<Json<CdrExport>, Problem> {
@@ -364,10 +365,10 @@ impl CdrExportsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The export.
+        /// The export ID.
         #[oai(name = "exportId")]
         export_id: Path<String>,
-        /// The part that is asked for, `bytes=0-65535`; one range.
+        /// A single byte range, such as `bytes=0-65535`.
         #[oai(name = "Range")]
         range: Header<Option<String>>,
     ) -> Result<DownloadAnswer, Problem> {
@@ -389,7 +390,7 @@ impl CdrExportsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The export.
+        /// The export ID.
         #[oai(name = "exportId")]
         export_id: Path<String>,
     ) -> Result<Json<CdrExport>, Problem> {
@@ -411,7 +412,8 @@ impl CdrExportsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// Makes a repeat safe: the same request with the same key is answered the same, and done once.
+        /// Makes retries safe. A repeated request with the same key runs once and gets the same
+        /// response.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<ScheduleRequest>,

@@ -23,23 +23,23 @@ use super::query::{page, shown};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
-/// A call detail record: the very object that is pushed when a click-to-call conversation ends, for
-/// every kind of call. Every value is a string, an absent one is `""`; stamps have 14 digits in the
-/// account's zone.
+/// A call detail record (CDR). All call types use the format of the click-to-call CDR callback. Every
+/// value is a string, and a missing value is `""`. Timestamps have 14 digits, in the account's time
+/// zone.
 #[derive(Debug, Object)]
 #[oai(rename = "CallDetailRecord", rename_all = "camelCase")]
 struct CallDetailRecord {
     account_sid: String,
     app_sid: String,
     conversation_sid: String,
-    /// Needs the scope `recordings:read`; expires.
+    /// An expiring link. Requires the `recordings:read` scope.
     recording_url: String,
     /// Seconds.
     recording_duration: String,
     user_data: String,
-    /// How a click-to-call conversation ended, `0` to `5`.
+    /// The click-to-call hang-up reason, `0` to `5`.
     bye_type: String,
-    /// Its legs, newest first.
+    /// The legs, newest first.
     cdrs: Vec<CallDetailLeg>,
     /// Who or what ended a click-to-call conversation.
     ended_by: String,
@@ -47,11 +47,11 @@ struct CallDetailRecord {
     /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     call_type: String,
     request_id: String,
-    /// `0` if and only if the callee answered, else `1`.
+    /// `0` if the callee answered, otherwise `1`.
     result: String,
-    /// Of a notice or captcha: `1` not answered in time, `2` any other failure.
+    /// For a notification or verification code: `1` for a ring timeout, `2` for any other failure.
     reason: String,
-    /// The confirming key.
+    /// The confirmation key that was pressed.
     input_key: String,
 }
 
@@ -59,26 +59,27 @@ struct CallDetailRecord {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct CallDetailLeg {
-    /// From `0`; of a click `0` is the caller and `1` the callee.
+    /// The leg's position, from `0`. In click-to-call, `0` is the caller and `1` the callee.
     call_seq: String,
     call_sid: String,
-    /// The line number shown.
+    /// The caller ID.
     from: String,
     to: String,
     start_time: String,
     ring_time: String,
     answer_time: String,
     stop_time: String,
-    /// Seconds from the answer to the end.
+    /// Talk time in seconds, from answer to hang-up.
     duration: String,
     /// `completed`, `no-answer`, `time-out` or `failed`.
     cause: String,
     hangup_reason: String,
     /// The final SIP status.
     sip_code: String,
-    /// The number of the agent whose telephone was called.
+    /// The number of the agent whose phone was called.
     agent_no: String,
-    /// The queue that it came through; notices, captchas and clicks come through none.
+    /// The queue that the call came through. Notifications, verification codes and click-to-call have
+    /// none.
     queue: String,
     /// `1` if the call was answered but no media arrived from this party; otherwise left out.
     #[oai(skip_serializing_if_is_none)]
@@ -135,38 +136,38 @@ impl From<CdrLegObject> for CallDetailLeg {
 struct CdrPage {
     /// Newest first.
     cdrs: Vec<CallDetailRecord>,
-    /// Where the next page begins; absent behind the last record. A page may be short, even empty, and
-    /// have one: see `scannedUntil`.
+    /// The cursor for the next page. Absent after the last record. A short or empty page can still have
+    /// one; see `scannedUntil`.
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
-    /// Conditions without an index left so many records out that the page ended here before it was
-    /// full: everything that began after this time has been looked at.
+    /// Set if unindexed filters reached the scan limit before the page was full. All records that
+    /// started after this time have been scanned.
     #[oai(skip_serializing_if_is_none)]
     scanned_until: Option<String>,
 }
 
-/// What is to be pushed: records by `ids`, or else all that the other conditions pick.
+/// The records to resend: those in `ids`, or otherwise all that match the filters.
 #[derive(Debug, Default, Object)]
 #[oai(rename_all = "camelCase", deny_unknown_fields)]
 struct CdrPush {
     /// Up to 500, each a `conversationSid`, `callSid` or `callid`.
     ids: Option<Vec<String>>,
-    /// Of this application.
+    /// Filter by application.
     application: Option<String>,
-    /// Begun at this time or later (RFC 3339).
+    /// Started at or after this time (RFC 3339).
     since: Option<String>,
-    /// Begun before this time (RFC 3339).
+    /// Started before this time (RFC 3339).
     until: Option<String>,
 }
 
-/// What a push came to.
+/// The result of a CDR resend.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct CdrPushed {
-    /// The `webhook-id` of each callback that is on its way.
+    /// The `webhook-id` of each queued callback.
     #[oai(skip_serializing_if_is_none)]
     callbacks: Option<Vec<String>>,
-    /// Of a range: it is pushed in the background, and its progress can be read there.
+    /// For a range, the background export that sends it and reports progress.
     #[oai(skip_serializing_if_is_none)]
     export: Option<CdrExport>,
 }
@@ -194,40 +195,41 @@ impl CdrsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// Of this application.
+        /// Filter by application.
         application: Query<Option<String>>,
-        /// Of this request.
+        /// Filter by request ID.
         #[oai(name = "requestId")]
         request_id: Query<Option<String>>,
-        /// Of this kind.
+        /// Filter by call type.
         #[oai(name = "callType")]
         call_type: Query<Option<CallType>>,
-        /// One of whose legs called this number, in any form: a click's caller or callee.
+        /// Filter by any leg's called number, in any format. Matches both the caller and the callee of
+        /// a click-to-call.
         to: Query<Option<String>>,
-        /// One of whose legs showed this line number, in any form.
+        /// Filter by any leg's caller ID, in any format.
         from: Query<Option<String>>,
-        /// One of whose legs called the agent of this number (`agentNo`).
+        /// Filter by any leg's agent number (`agentNo`).
         agent: Query<Option<String>>,
-        /// One of whose legs came through the queue of this name.
+        /// Filter by any leg's queue name.
         queue: Query<Option<String>>,
-        /// One of whose legs was last dialled on this trunk.
+        /// Filter by any leg's last trunk.
         trunk: Query<Option<String>>,
-        /// One of whose legs has this cause.
+        /// Filter by any leg's cause.
         cause: Query<Option<Cause>>,
-        /// 0 the callee answered, 1 not.
+        /// 0 if the callee answered, otherwise 1.
         result: Query<Option<u8>>,
-        /// Click-to-call that ended so, 0 to 5.
+        /// Filter by click-to-call hang-up reason, 0 to 5.
         #[oai(name = "byeType")]
         bye_type: Query<Option<u8>>,
-        /// Begun at this time or later (RFC 3339).
+        /// Started at or after this time (RFC 3339).
         since: Query<Option<String>>,
-        /// Begun before this time (RFC 3339).
+        /// Started before this time (RFC 3339).
         until: Query<Option<String>>,
-        /// The most records to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
-        /// For clients that count pages, from 1, within the first 50,000 records; in place of `cursor`.
+        /// A page number from 1, as an alternative to `cursor`. Limited to the first 50,000 records.
         #[oai(name = "pageNo")]
         page_no: Query<Option<u32>>,
         /// The same as `limit`.
@@ -273,7 +275,7 @@ impl CdrsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The conversation, or one of its calls.
+        /// The ID of the conversation or of one of its calls.
         #[oai(name = "cdrId")]
         cdr_id: Path<String>,
     ) -> Result<Json<CallDetailRecord>, Problem> {
@@ -295,7 +297,7 @@ impl CdrsApi {
         &self,
         caller: Caller<ResendDeliveries>,
         app: Data<&App>,
-        /// The conversation, or one of its calls.
+        /// The ID of the conversation or of one of its calls.
         #[oai(name = "cdrId")]
         cdr_id: Path<String>,
     ) -> Result<Json<CdrPushed>, Problem> {
@@ -318,7 +320,8 @@ impl CdrsApi {
         &self,
         caller: Caller<ResendDeliveries>,
         app: Data<&App>,
-        /// Makes a repeat safe: the same request with the same key is answered the same, and done once.
+        /// Makes retries safe. A repeated request with the same key runs once and gets the same
+        /// response.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<CdrPush>,

@@ -21,7 +21,7 @@ pub(super) fn sip_path(id: &ConversationId) -> String {
     format!("/api/v1/conversations/{id}/sip")
 }
 
-/// How the messages are given.
+/// The output format of a SIP trace.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Enum)]
 #[oai(rename = "SipFormat", rename_all = "lowercase")]
 enum Format {
@@ -41,20 +41,20 @@ enum Format {
 #[oai(rename_all = "camelCase")]
 struct ConversationSip {
     conversation_id: String,
-    /// The calls and their tries that messages are of.
+    /// The calls and attempts that the messages belong to.
     legs: Vec<SipLeg>,
-    /// In the order in which they went.
+    /// In chronological order.
     messages: Vec<SipMessage>,
-    /// How many messages were not kept for want of room.
+    /// The number of messages dropped at the size limit.
     dropped: u32,
 }
 
-/// One call, as far as there are messages of it.
+/// A call in a SIP trace.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct SipLeg {
     call_id: String,
-    /// Counted from 0: one for each trunk tried.
+    /// The attempt numbers, from 0, with one per trunk tried.
     attempts: Vec<u8>,
 }
 
@@ -63,32 +63,32 @@ struct SipLeg {
 #[oai(rename = "SipMessage", rename_all = "camelCase")]
 struct SipMessage {
     at: String,
-    /// The call.
+    /// The call ID.
     leg: String,
-    /// Which try of it, from 0.
+    /// The attempt number, from 0.
     attempt: u8,
     direction: MessageDirection,
     /// `udp`, `tcp` or `tls`.
     transport: String,
-    /// Our address.
+    /// The platform's address.
     local: String,
-    /// The carrier's.
+    /// The carrier's address.
     remote: String,
     start_line: String,
-    /// Of a request.
+    /// The method, for a request.
     #[oai(skip_serializing_if_is_none)]
     method: Option<String>,
-    /// Of a response.
+    /// The status code, for a response.
     #[oai(skip_serializing_if_is_none)]
     status: Option<u16>,
     cseq: String,
-    /// The same bytes went the same way before.
+    /// Whether the message is a retransmission.
     repeated: bool,
-    /// The whole message.
+    /// The full message.
     text: String,
 }
 
-/// Which way a message went.
+/// The direction of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename_all = "lowercase")]
 pub(super) enum MessageDirection {
@@ -208,10 +208,10 @@ impl ConversationsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The conversation.
+        /// The conversation ID.
         #[oai(name = "conversationId")]
         conversation_id: Path<String>,
-        /// How they are given; `json` where nothing is said.
+        /// The output format. Default: `json`.
         format: Query<Option<Format>>,
     ) -> Result<Shown, Problem> {
         let id = ConversationId::new(conversation_id.0);
@@ -236,10 +236,10 @@ impl ConversationsApi {
         /// The account.
         #[oai(name = "accountSid")]
         account_sid: Path<String>,
-        /// The conversation.
+        /// The conversation ID.
         #[oai(name = "conversationId")]
         conversation_id: Path<String>,
-        /// How they are given; `json` where nothing is said.
+        /// The output format. Default: `json`.
         format: Query<Option<Format>>,
     ) -> Result<Shown, Problem> {
         let id = ConversationId::new(conversation_id.0);

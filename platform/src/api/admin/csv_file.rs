@@ -17,11 +17,11 @@ const BYTE_ORDER_MARK: &str = "\u{feff}";
 
 #[derive(ApiResponse)]
 pub(super) enum CsvFile {
-    /// A CSV file in UTF-8, with a head.
+    /// A UTF-8 CSV file with a header row.
     #[oai(status = 200, content_type = "text/csv; charset=utf-8")]
     File(
         Binary<Body>,
-        /// That it is to be saved, not shown.
+        /// Marks the response as a download.
         #[oai(header = "Content-Disposition")]
         String,
     ),

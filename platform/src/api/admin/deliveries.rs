@@ -19,55 +19,55 @@ use super::query::{page, range, shown};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
-/// A callback on its way, or delivered.
+/// A callback and its delivery status.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CallbackDelivery {
-    /// The `webhook-id`, the same for every repeat.
+    /// The `webhook-id`, which is the same for every attempt.
     id: String,
     /// The appid.
     application: String,
     #[oai(skip_serializing_if_is_none)]
     conversation_id: Option<String>,
-    /// Its place among the conversation's callbacks.
+    /// The position among the conversation's callbacks.
     seq: u32,
-    /// What it tells.
+    /// The callback type.
     kind: String,
     url: String,
     state: State,
-    /// How often it was tried since it was caused or last sent again.
+    /// The number of attempts since it was created or last resent.
     tries: u32,
     created_at: String,
-    /// When it is tried next; only while pending.
+    /// The time of the next attempt. Present only while pending.
     #[oai(skip_serializing_if_is_none)]
     next_at: Option<String>,
     #[oai(skip_serializing_if_is_none)]
     delivered_at: Option<String>,
-    /// The text that is signed and sent.
+    /// The signed request body.
     body: String,
-    /// Every attempt, oldest first; not in lists.
+    /// All attempts, oldest first. Omitted in lists.
     #[oai(skip_serializing_if_is_none)]
     attempts: Option<Vec<CallbackAttempt>>,
 }
 
-/// One attempt at a delivery.
+/// A delivery attempt.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct CallbackAttempt {
     at: String,
-    /// The receiver's HTTP status; absent where it did not answer.
+    /// The receiver's HTTP status. Absent if there was no response.
     #[oai(skip_serializing_if_is_none)]
     status: Option<u16>,
     latency_ms: u32,
-    /// Why it failed.
+    /// The failure reason.
     #[oai(skip_serializing_if_is_none)]
     error: Option<String>,
-    /// The first bytes of the answer.
+    /// The first bytes of the response.
     #[oai(skip_serializing_if_is_none)]
     answer_head: Option<String>,
 }
 
-/// How far a delivery is.
+/// The delivery status.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "DeliveryState", rename_all = "lowercase")]
 enum State {
@@ -149,33 +149,32 @@ impl From<DeliveryAttempt> for CallbackAttempt {
 struct DeliveryPage {
     /// Newest first.
     deliveries: Vec<CallbackDelivery>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 
-/// Which deliveries are to be sent again. Conditions are joined by "and"; `since` or `conversationId`
-/// must be given.
+/// The deliveries to resend. Filters are combined with AND. `since` or `conversationId` is required.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct ResendRequest {
-    /// Caused at this time or later (RFC 3339).
+    /// Created at or after this time (RFC 3339).
     since: Option<String>,
-    /// Caused before this time (RFC 3339).
+    /// Created before this time (RFC 3339).
     until: Option<String>,
-    /// Only those in this state. By default, all failing callbacks.
+    /// Filter by state. Default: all failing callbacks.
     state: Option<State>,
-    /// Only those of this conversation.
+    /// Filter by conversation.
     conversation_id: Option<String>,
     /// If true, only failing callbacks. With the state `pending`, those that are being retried.
     #[oai(skip_serializing_if_is_none)]
     failing: Option<bool>,
 }
 
-/// What was done.
+/// The result of a resend.
 #[derive(Debug, Object)]
 struct Resent {
-    /// How many deliveries are due now.
+    /// The number of deliveries queued.
     resent: u64,
 }
 
@@ -199,20 +198,20 @@ impl DeliveriesApi {
         &self,
         caller: Caller<ReadDeliveries>,
         app: Data<&App>,
-        /// Only those in this state.
+        /// Filter by state.
         state: Query<Option<State>>,
-        /// Only those of this conversation.
+        /// Filter by conversation.
         #[oai(name = "conversationId")]
         conversation_id: Query<Option<String>>,
-        /// Caused at this time or later (RFC 3339).
+        /// Created at or after this time (RFC 3339).
         since: Query<Option<String>>,
-        /// Caused before this time (RFC 3339).
+        /// Created before this time (RFC 3339).
         until: Query<Option<String>>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
-        /// If true, only failing callbacks: being retried, given up or held back.
+        /// If true, only failing callbacks: retrying, failed or held.
         failing: Query<Option<bool>>,
     ) -> Result<Json<DeliveryPage>, Problem> {
         let filter = DeliveryFilter {
@@ -289,7 +288,8 @@ impl DeliveriesApi {
         &self,
         caller: Caller<ResendDeliveries>,
         app: Data<&App>,
-        /// Makes a repeat safe: the same request with the same key is answered the same, and done once.
+        /// Makes retries safe. A repeated request with the same key runs once and gets the same
+        /// response.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<ResendRequest>,

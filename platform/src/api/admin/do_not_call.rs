@@ -19,24 +19,24 @@ use super::list_preview::{ListPreview, RejectedLine};
 use super::query::{page, shown};
 use crate::api::tags::Tags;
 
-/// A number for the list.
+/// The number to add to the do-not-call list.
 #[derive(Debug, Object)]
 struct NewDoNotCall {
-    /// In any spelling.
+    /// The phone number, in any format.
     number: String,
-    /// Why, for people.
+    /// A note, such as the reason.
     #[oai(default, validator(max_length = 200))]
     note: String,
 }
 
-/// A number of the list.
+/// A do-not-call entry.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct DoNotCall {
-    /// National form.
+    /// The number in national format.
     number: String,
     note: String,
-    /// The credential that put it there.
+    /// The credential that added it.
     added_by: String,
     added_at: String,
 }
@@ -53,36 +53,36 @@ impl From<Listed> for DoNotCall {
     }
 }
 
-/// A page of the list.
+/// A page of the do-not-call list.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct DoNotCallPage {
     /// Newest first.
     numbers: Vec<DoNotCall>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 
-/// That a number is on the list.
+/// The result of adding a number.
 #[derive(Debug, Object)]
 struct AddedDoNotCall {
-    /// False where it was there before.
+    /// False if the number was already listed.
     added: bool,
 }
 
-/// What came of a file.
+/// The result of a do-not-call upload.
 #[derive(Debug, Object)]
 struct UploadedDoNotCall {
-    /// Numbers that are on the list now and were not before.
+    /// The count of numbers added.
     added: u64,
-    /// Numbers that were there.
+    /// The count of numbers that were already listed.
     known: u64,
     /// Numbers that the file repeats.
     duplicates: u64,
-    /// Rows that were not listed, or only in part. A header row counts.
+    /// Rows that were rejected in whole or in part, including a header row.
     rejected: u64,
-    /// The first 10,000 of them.
+    /// The first 10,000 rejected rows.
     reasons: Vec<RejectedLine>,
 }
 
@@ -101,7 +101,7 @@ impl From<Uploaded> for UploadedDoNotCall {
 
 #[derive(ApiResponse)]
 enum RemovedAnswer {
-    /// It may be called again.
+    /// The number was removed.
     #[oai(status = 204)]
     Removed,
 }
@@ -125,11 +125,11 @@ impl DoNotCallApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// Only this number, in any spelling.
+        /// Filter by number, in any format.
         number: Query<Option<String>>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<DoNotCallPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;
@@ -217,7 +217,7 @@ impl DoNotCallApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// In any spelling.
+        /// The phone number, in any format.
         number: Path<String>,
     ) -> Result<RemovedAnswer, Problem> {
         remove::run(&app, &caller.0, &number.0).await?;

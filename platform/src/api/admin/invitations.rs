@@ -24,11 +24,11 @@ use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::language::Reader;
 use crate::api::tags::Tags;
 
-/// Whom to invite.
+/// The user to invite.
 #[derive(Debug, Object)]
 struct NewInvitation {
     email: String,
-    /// What they will be able to do; nothing that you are not.
+    /// The user's role. It cannot exceed your own permissions.
     role: RoleName,
     /// For people.
     #[oai(validator(max_length = 128))]
@@ -39,16 +39,16 @@ struct NewInvitation {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct InvitationLink {
-    /// By which it is withdrawn.
+    /// The ID used to revoke the invitation.
     id: String,
     email: String,
     role: RoleName,
-    /// For the one who is invited only. It is shown this once.
+    /// The link, for the invited user only. It is returned only once.
     url: String,
     expires_at: String,
 }
 
-/// An invitation that was not used yet.
+/// A pending invitation.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct Invitation {
@@ -57,7 +57,7 @@ struct Invitation {
     role: String,
     #[oai(skip_serializing_if_is_none)]
     name: Option<String>,
-    /// Who made it.
+    /// The creator of the invitation.
     invited_by: String,
     created_at: String,
     expires_at: String,
@@ -66,18 +66,18 @@ struct Invitation {
 /// The account's invitations.
 #[derive(Debug, Object)]
 struct InvitationList {
-    /// Those that were not used yet, the newest first.
+    /// Pending invitations, newest first.
     invitations: Vec<Invitation>,
 }
 
 /// A link's token.
 #[derive(Debug, Object)]
 struct LinkToken {
-    /// What stands behind `#token=`.
+    /// The value after `#token=` in the link.
     token: String,
 }
 
-/// What a link is for.
+/// The purpose of a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename_all = "snake_case")]
 enum LinkPurpose {
@@ -87,10 +87,10 @@ enum LinkPurpose {
     PasswordReset,
 }
 
-/// A link, for whoever holds it.
+/// Details of an invitation or password reset link.
 #[derive(Debug, Object)]
 struct Link {
-    /// For whom it is.
+    /// The recipient's email address.
     email: String,
     /// The account's name.
     #[oai(skip_serializing_if_is_none)]
@@ -98,30 +98,30 @@ struct Link {
     purpose: LinkPurpose,
 }
 
-/// What whoever holds a link chooses.
+/// The details submitted by a link's recipient.
 #[derive(Debug, Object)]
 #[oai(rename = "Acceptance")]
 struct Accepted {
-    /// What stands behind `#token=`.
+    /// The value after `#token=` in the link.
     token: String,
-    /// Their password from now on, 8 to 256 characters.
+    /// The new password, 8 to 256 characters.
     password: String,
-    /// How they are called.
+    /// The user's display name.
     name: Option<String>,
-    /// The code of their second factor, where they have one already.
+    /// The two-factor code, if the user has two-factor authentication.
     code: Option<String>,
 }
 
 #[derive(ApiResponse)]
 enum InvitedAnswer {
-    /// The link, to be handed to the one who is invited.
+    /// The link to give to the invited user.
     #[oai(status = 201)]
     Created(Json<InvitationLink>),
 }
 
 #[derive(ApiResponse)]
 enum WithdrawnAnswer {
-    /// The link opens nothing any more.
+    /// The invitation was revoked.
     #[oai(status = 204)]
     Withdrawn,
 }
@@ -132,7 +132,7 @@ enum AcceptedAnswer {
     #[oai(status = 201)]
     SignedIn(
         Json<SignedIn>,
-        /// The refresh token, for this browser to keep.
+        /// The refresh token cookie.
         #[oai(header = "Set-Cookie")]
         String,
     ),
@@ -186,7 +186,8 @@ impl InvitationsApi {
         caller: Caller<ManageUsers>,
         reader: Reader,
         app: Data<&App>,
-        /// Makes a repeat safe: the same request with the same key is answered the same, and done once.
+        /// Makes retries safe. A repeated request with the same key runs once and gets the same
+        /// response.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: JsonBody<NewInvitation>,

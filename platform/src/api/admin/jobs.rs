@@ -16,74 +16,75 @@ use super::caller::OperatorCaller;
 use super::query::{page, shown};
 use crate::api::tags::Tags;
 
-/// A queue of background work, on all nodes.
+/// A background job queue, across all nodes.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct JobQueue {
     name: String,
-    /// How often its job comes again by itself, seconds; absent: when there is a reason.
+    /// The interval of a periodic job, in seconds. Absent if the job runs on demand.
     #[oai(skip_serializing_if_is_none)]
     every_s: Option<u32>,
-    /// How much is due and not begun: jobs; callbacks of `wake_delivery`; exports of `exports`.
+    /// The number of due jobs that have not started. Counts callbacks for `wake_delivery` and exports
+    /// for `exports`.
     waiting: u64,
-    /// How long the first of them has been waiting, seconds.
+    /// The wait of the oldest due job, in seconds.
     #[oai(skip_serializing_if_is_none)]
     oldest_waiting_s: Option<u64>,
     running: u64,
-    /// How often it went well since the platform was set up.
+    /// The number of successful runs since installation.
     done: u64,
     failed: u64,
-    /// When one began last.
+    /// When the last run started.
     #[oai(skip_serializing_if_is_none)]
     last_run_at: Option<String>,
     #[oai(skip_serializing_if_is_none)]
     last_duration_ms: Option<u64>,
-    /// What went wrong last; it may have gone well since.
+    /// The last error. Later runs may have succeeded.
     #[oai(skip_serializing_if_is_none)]
     last_error: Option<String>,
     #[oai(skip_serializing_if_is_none)]
     last_error_at: Option<String>,
 }
 
-/// Every queue.
+/// All job queues.
 #[derive(Debug, Object)]
 struct JobQueues {
     /// By name.
     queues: Vec<JobQueue>,
 }
 
-/// Work that was given up.
+/// A job that was abandoned.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct DeadLetter {
     id: String,
     queue: String,
-    /// When it was given up.
+    /// When it was abandoned.
     at: String,
-    /// Since when it failed.
+    /// When it first failed.
     since: String,
-    /// How often it was tried.
+    /// The number of attempts.
     attempts: u32,
-    /// Whether it is begun no more until you say so, because its process ended in its midst again
-    /// and again. Other work goes on with its schedule, and leaves the list when it goes well.
+    /// Whether the job is held until you retry it, because its process crashed repeatedly. Other jobs
+    /// keep their schedule and leave the list when they succeed.
     held: bool,
-    /// What went wrong last.
+    /// The last error.
     error: String,
-    /// The identifiers that it carries; empty for work that comes again and is always the same.
+    /// The IDs in the job's payload. Empty for periodic jobs without parameters.
     payload: Value,
 }
 
-/// A page of work that was given up.
+/// A page of dead letters.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct DeadLetterPage {
-    /// The latest first.
+    /// Newest first.
     dead_letters: Vec<DeadLetter>,
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
 
-/// What comes again by a cron schedule.
+/// The type of scheduled work.
 #[derive(Debug, Clone, Copy, Enum)]
 #[oai(rename_all = "snake_case")]
 enum ScheduledKind {
@@ -91,15 +92,15 @@ enum ScheduledKind {
     CdrExport,
 }
 
-/// Something that an account has come again.
+/// A recurring campaign or export of an account.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct JobSchedule {
     kind: ScheduledKind,
-    /// The campaign, or the schedule of exports.
+    /// The ID of the campaign or export schedule.
     id: String,
     account_sid: String,
-    /// Minute, hour, day, month, weekday, in the zone of the account or of the schedule.
+    /// A cron expression (minute, hour, day, month, weekday) in the account's or schedule's time zone.
     cron: String,
     next_at: String,
 }
@@ -108,7 +109,7 @@ struct JobSchedule {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct JobSchedulePage {
-    /// The next one first.
+    /// Sorted by next run time.
     schedules: Vec<JobSchedule>,
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
@@ -116,14 +117,14 @@ struct JobSchedulePage {
 
 #[derive(ApiResponse)]
 enum Ordered {
-    /// Whichever worker is free first does it.
+    /// The job is queued for the next free worker.
     #[oai(status = 202)]
     Accepted,
 }
 
 #[derive(ApiResponse)]
 enum Forgotten {
-    /// It is gone from the list.
+    /// The dead letter was removed.
     #[oai(status = 204)]
     NoContent,
 }
@@ -233,9 +234,9 @@ impl JobsApi {
         &self,
         operator: OperatorCaller,
         app: Data<&App>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<DeadLetterPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;
@@ -260,7 +261,7 @@ impl JobsApi {
         &self,
         operator: OperatorCaller,
         app: Data<&App>,
-        /// The dead letter.
+        /// The dead letter ID.
         #[oai(name = "deadLetterId")]
         dead_letter_id: Path<String>,
     ) -> Result<Ordered, Problem> {
@@ -282,7 +283,7 @@ impl JobsApi {
         &self,
         operator: OperatorCaller,
         app: Data<&App>,
-        /// The dead letter.
+        /// The dead letter ID.
         #[oai(name = "deadLetterId")]
         dead_letter_id: Path<String>,
     ) -> Result<Forgotten, Problem> {
@@ -304,9 +305,9 @@ impl JobsApi {
         &self,
         operator: OperatorCaller,
         app: Data<&App>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<JobSchedulePage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;

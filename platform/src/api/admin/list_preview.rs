@@ -32,17 +32,17 @@ struct PreviewColumn {
 /// A number of a file.
 #[derive(Debug, Object)]
 struct PreviewRow {
-    /// National form.
+    /// The number in national format.
     number: String,
-    /// For a campaign, each content as it is spoken, or its voice file's name. For the do-not-call list,
-    /// the note.
+    /// For a campaign, each content as it is spoken, or its audio file's name. For the do-not-call
+    /// list, the note.
     texts: Vec<String>,
 }
 
-/// A line that was passed over.
+/// A rejected line.
 #[derive(Debug, Object)]
 pub(super) struct RejectedLine {
-    /// From 1.
+    /// The line number, from 1.
     pub(super) line: u32,
     pub(super) reason: String,
 }

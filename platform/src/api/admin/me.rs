@@ -11,7 +11,7 @@ use super::Problem;
 use super::caller::UserCaller;
 use crate::api::tags::Tags;
 
-/// What a user may do.
+/// A user role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "Role", rename_all = "snake_case")]
 pub(super) enum RoleName {
@@ -70,14 +70,14 @@ pub(super) struct Me {
     #[oai(skip_serializing_if_is_none)]
     name: Option<String>,
     role: RoleName,
-    /// Whether signing in needs a code too.
+    /// Whether two-factor authentication is on.
     second_factor: bool,
-    /// The user's account; absent for the platform's operators, who name one in `Yunling-Account`.
+    /// The user's account. Absent for operators, who select one with `Yunling-Account`.
     #[oai(skip_serializing_if_is_none)]
     account: Option<AccountName>,
-    /// The zone of the 14-digit stamps of the account's call records, such as `Asia/Shanghai`.
+    /// The time zone of the 14-digit timestamps in call records, such as `Asia/Shanghai`.
     zone: String,
-    /// What they may do there.
+    /// The user's scopes in the account.
     scopes: Vec<String>,
 }
 

@@ -20,55 +20,55 @@ use super::condition::condition;
 use super::query::{page, shown};
 use crate::api::tags::Tags;
 
-/// A recording of a media library.
+/// An audio file in a media library.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct Media {
     appid: String,
-    /// What `contents` and `finishvoice` call it.
+    /// The name used in `contents` and `finishvoice`.
     name: String,
     /// SHA-256 of the file, hexadecimal.
     sha256: String,
-    /// How long it plays.
+    /// The duration, in milliseconds.
     length_ms: u32,
-    /// What the file is: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`.
+    /// The file format: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`.
     #[oai(skip_serializing_if_is_none)]
     format: Option<String>,
-    /// The file's size.
+    /// The file size, in bytes.
     #[oai(skip_serializing_if_is_none)]
     bytes: Option<u64>,
-    /// The file's sample rate; it is played at 8 kHz.
+    /// The original sample rate. Playback uses 8 kHz.
     #[oai(skip_serializing_if_is_none)]
     rate_hz: Option<u32>,
-    /// The file's channels; they are mixed to one.
+    /// The original channel count. Playback is mono.
     #[oai(skip_serializing_if_is_none)]
     channels: Option<u16>,
-    /// Whether it was brought to the usual loudness, -20 LUFS.
+    /// Whether loudness was normalised to -20 LUFS.
     normalised: bool,
     #[oai(skip_serializing_if_is_none)]
     loudness: Option<MediaLoudness>,
-    /// What its owner should know. Never a reason not to play it.
+    /// Audio quality warnings. They never prevent playback.
     warnings: Vec<Warning>,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The file's manager: `console`, or `file:` followed by the `yunling apply` set name.
     managed_by: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     version: i64,
     updated_at: String,
 }
 
-/// How loud a recording is to the ear: integrated loudness by EBU R 128, of what the telephone carries.
+/// The integrated loudness (EBU R 128) of the telephone-band audio.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct MediaLoudness {
-    /// As it came.
+    /// The original loudness.
     before_lufs: f64,
-    /// As it is played.
+    /// The playback loudness.
     after_lufs: f64,
-    /// The highest peak as it is played, dB below full scale.
+    /// The true peak at playback, in dB relative to full scale.
     true_peak_dbtp: f64,
 }
 
-/// Something that the owner of a recording should know.
+/// A warning about an audio file.
 #[derive(Debug, Object)]
 #[oai(rename = "MediaWarning")]
 struct Warning {
@@ -84,7 +84,7 @@ struct Warning {
 struct MediaPage {
     /// By name.
     media: Vec<Media>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
@@ -95,7 +95,7 @@ enum MediaAnswer {
     #[oai(status = 200)]
     Found(
         Json<Media>,
-        /// Its version, to be shown again in `If-Match`.
+        /// The version, for use in `If-Match`.
         #[oai(header = "ETag")]
         String,
     ),
@@ -103,19 +103,19 @@ enum MediaAnswer {
 
 #[derive(ApiResponse)]
 enum UploadAnswer {
-    /// The library has a recording more.
+    /// The audio file was created.
     #[oai(status = 201)]
     Created(
         Json<Media>,
-        /// Its version, to be shown again in `If-Match`.
+        /// The version, for use in `If-Match`.
         #[oai(header = "ETag")]
         String,
     ),
-    /// It has taken the place of the one before, or was there already.
+    /// The audio file was replaced or is unchanged.
     #[oai(status = 200)]
     Replaced(
         Json<Media>,
-        /// Its version, to be shown again in `If-Match`.
+        /// The version, for use in `If-Match`.
         #[oai(header = "ETag")]
         String,
     ),
@@ -130,11 +130,11 @@ enum SoundAnswer {
 
 #[derive(ApiResponse)]
 enum OriginalAnswer {
-    /// The bytes that were uploaded.
+    /// The original file.
     #[oai(status = 200)]
     File(
         Binary<Vec<u8>>,
-        /// That it is to be saved, not shown.
+        /// Marks the response as a download.
         #[oai(header = "Content-Disposition")]
         String,
     ),
@@ -142,7 +142,7 @@ enum OriginalAnswer {
 
 #[derive(ApiResponse)]
 enum DeletedAnswer {
-    /// The library has it no more.
+    /// The audio file was deleted.
     #[oai(status = 204)]
     Deleted,
 }
@@ -211,15 +211,15 @@ impl MediaApi {
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
-        /// What `contents` will call it: 1 to 128 characters, no slashes.
+        /// The name to use in `contents`: 1 to 128 characters, without slashes.
         #[oai(name = "mediaName")]
         media_name: Path<String>,
-        /// Whether it is brought to the usual loudness; it is where nothing is said.
+        /// Whether to normalise loudness. Default: true.
         normalise: Query<Option<bool>>,
-        /// The `ETag` that is to be replaced: another version is refused with `conflict`.
+        /// The `ETag` of the version to replace. A mismatch fails with `conflict`.
         #[oai(name = "If-Match")]
         if_match: Header<Option<String>>,
-        /// `*`: only where there is none of that name, else `media_exists`.
+        /// Send `*` to create only. An existing name fails with `media_exists`.
         #[oai(name = "If-None-Match")]
         if_none_match: Header<Option<String>>,
         body: AudioBody,
@@ -257,9 +257,9 @@ impl MediaApi {
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<MediaPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;

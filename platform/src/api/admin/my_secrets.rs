@@ -13,40 +13,40 @@ use super::caller::UserCaller;
 use super::own_page::OwnPage;
 use crate::api::tags::Tags;
 
-/// Another password.
+/// A password change.
 #[derive(Debug, Object)]
 struct NewPassword {
-    /// The one that you have.
+    /// The current password.
     current: String,
-    /// The one that you want, 8 to 256 characters.
+    /// The new password, 8 to 256 characters.
     new: String,
 }
 
-/// A second factor that waits for its first code.
+/// A two-factor setup that awaits confirmation.
 #[derive(Debug, Object)]
 struct SecondFactor {
-    /// For an authenticator app that takes it by hand.
+    /// The secret, for manual entry in an authenticator app.
     secret: String,
-    /// For a QR code.
+    /// The URI to show as a QR code.
     uri: String,
 }
 
-/// The first code.
+/// A two-factor confirmation.
 #[derive(Debug, Object)]
 struct FirstCode {
-    /// The six digits that the app shows.
+    /// The six-digit code from the app.
     code: String,
 }
 
-/// For the day when the app is lost.
+/// Recovery codes, for use if the authenticator app is lost.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct RecoveryCodes {
-    /// Each is good once in the place of a code. They are shown this once.
+    /// Single-use replacements for a two-factor code. They are returned only once.
     recovery_codes: Vec<String>,
 }
 
-/// Your password once more.
+/// A password confirmation.
 #[derive(Debug, Object)]
 struct OwnPassword {
     password: String,
@@ -54,14 +54,14 @@ struct OwnPassword {
 
 #[derive(ApiResponse)]
 enum Done {
-    /// It is so from now on.
+    /// The change was saved.
     #[oai(status = 204)]
     Done,
 }
 
 #[derive(ApiResponse)]
 enum BegunAnswer {
-    /// To be confirmed by the app's first code.
+    /// Setup has started. Confirm it with the app's first code.
     #[oai(status = 201)]
     Begun(Json<SecondFactor>),
 }

@@ -21,27 +21,27 @@ use crate::oidc_client::{self, OidcClients};
 /// Holds the sealed attempt while somebody is at the provider's.
 const COOKIE_NAME: &str = "yunling_oidc";
 
-/// A way to sign in besides a password.
+/// A single sign-on provider.
 #[derive(Debug, Object)]
 struct Provider {
     /// For `/api/v1/oidc/{name}/start`.
     name: String,
-    /// For the button.
+    /// The label of the sign-in button.
     title: String,
 }
 
-/// How one can sign in here.
+/// The available sign-in options.
 #[derive(Debug, Object)]
 struct SignInOptions {
     oidc: Vec<Provider>,
-    /// Whether invitations and links to set another password are sent by mail, and who forgot theirs can
-    /// ask for one. Where they are not, whoever makes a link hands it over.
+    /// Whether invitations and password reset links are emailed, and users can request a reset. If
+    /// false, a link's creator must pass it on.
     mail: bool,
 }
 
 #[derive(ApiResponse)]
 enum Redirect {
-    /// The browser goes on elsewhere.
+    /// Redirects the browser.
     #[oai(status = 303)]
     Elsewhere(#[oai(header = "Location")] String, #[oai(header = "Set-Cookie")] String),
 }
@@ -123,7 +123,7 @@ impl OidcApi {
         app: Data<&App>,
         /// The provider's `name`.
         name: Path<String>,
-        /// The AccountSid, where the address is a user of several accounts.
+        /// The AccountSid, if the email address belongs to several accounts.
         account: Query<Option<String>>,
     ) -> Result<Redirect, Problem> {
         let provider = provider(&app, &name.0)?;
@@ -153,11 +153,11 @@ impl OidcApi {
         browser: Returning,
         /// The provider's `name`.
         name: Path<String>,
-        /// What the sign-in began with.
+        /// The state value from the start of the sign-in.
         state: Query<Option<String>>,
-        /// What the provider gives for who has signed in there.
+        /// The provider's authorization code.
         code: Query<Option<String>>,
-        /// Why it gives none.
+        /// The provider's error, if there is no code.
         error: Query<Option<String>>,
     ) -> Result<Redirect, Problem> {
         let provider = provider(&app, &name.0)?;

@@ -22,68 +22,67 @@ use crate::api::tags::Tags;
 /// Hours shown where nothing is said.
 const HOURS: u32 = 24;
 
-/// How the account's calls go.
+/// An overview of the account's calls.
 #[derive(Debug, Object)]
 struct Overview {
     live: LiveLoad,
-    /// The hours that were asked for, oldest first, the present one last. They are those of the account's
-    /// zone.
+    /// The requested hours in the account's time zone, oldest first, ending with the current hour.
     hours: Vec<CallHour>,
     today: CallDay,
     callbacks: CallbackHealth,
-    /// The conversations that failed last, the latest first.
+    /// Recently failed conversations, newest first.
     lately: Vec<FailedConversation>,
 }
 
-/// What is under way.
+/// Current call activity.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct LiveLoad {
     conversations: u64,
     calls: u64,
-    /// The account's limit of calls at a time.
+    /// The account's maximum concurrent calls.
     #[oai(skip_serializing_if_is_none)]
     max_calls: Option<u32>,
-    /// Calls that wait for a line.
+    /// Calls waiting for a line.
     queued: u64,
 }
 
-/// The calls that began in one hour.
+/// The calls that started in one hour.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct CallHour {
-    /// When it began.
+    /// The start of the hour.
     at: String,
-    /// Call records: of a click-to-call conversation one for each leg.
+    /// The number of call records. Each click-to-call leg counts as one.
     calls: u64,
     answered: u64,
-    /// From answers to ends, seconds.
+    /// Total talk time, in seconds.
     talk_s: u64,
 }
 
-/// The calls of the day so far, in the account's zone.
+/// Today's calls, in the account's time zone.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct CallDay {
     calls: u64,
     answered: u64,
-    /// 0 to 1; absent without calls.
+    /// The answer rate, 0 to 1. Absent if there were no calls.
     #[oai(skip_serializing_if_is_none)]
     answer_rate: Option<f64>,
     talk_s: u64,
 }
 
-/// How callbacks get through; empty for whoever may not read callbacks.
+/// Callback delivery health. Empty if the credential cannot read callbacks.
 #[derive(Debug, Object)]
 struct CallbackHealth {
-    /// On their way; counted up to 100,000.
+    /// Pending callbacks, counted up to 100,000.
     #[oai(skip_serializing_if_is_none)]
     pending: Option<u64>,
     /// Up to 20 URLs, from the newest 10,000 failing callbacks.
     failing: Vec<FailingReceiver>,
 }
 
-/// A URL with callbacks that are being retried, were given up or are held back.
+/// A URL with callbacks that are retrying, have failed or are held.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct FailingReceiver {
@@ -93,7 +92,7 @@ struct FailingReceiver {
     since: Option<String>,
     #[oai(skip_serializing_if_is_none)]
     last_error: Option<String>,
-    /// Nothing is sent there until its callbacks are sent again.
+    /// Whether delivery to this URL is suspended until its callbacks are resent.
     disabled: bool,
 }
 
@@ -105,7 +104,7 @@ struct FailedConversation {
     /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     kind: String,
     application_sid: String,
-    /// Who was not reached.
+    /// The number that was not reached.
     to: String,
     at: String,
     reason: Bilingual,
@@ -170,7 +169,7 @@ impl OverviewApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// How many hours to show, 1 to 744; 24 where nothing is said.
+        /// The number of hours to return, 1 to 744. Default: 24.
         hours: Query<Option<u32>>,
     ) -> Result<Json<Overview>, Problem> {
         let hours = hours.0.unwrap_or(HOURS);

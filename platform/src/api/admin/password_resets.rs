@@ -11,16 +11,16 @@ use super::own_page::OwnPage;
 use crate::api::language::Reader;
 use crate::api::tags::Tags;
 
-/// Who forgot their password.
+/// A password reset request.
 #[derive(Debug, Object)]
 struct ForgottenPassword {
-    /// The address that they sign in with.
+    /// The user's email address.
     email: String,
 }
 
 #[derive(ApiResponse)]
 enum Asked {
-    /// If there is such a user, a mail is on its way.
+    /// If the user exists, an email is sent.
     #[oai(status = 202)]
     Accepted,
 }

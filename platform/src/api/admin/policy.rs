@@ -16,25 +16,25 @@ use super::Problem;
 use super::caller::Caller;
 use crate::api::tags::Tags;
 
-/// The limits and usual values in force.
+/// The effective limits and defaults.
 #[derive(Debug, Object)]
 struct Policy {
     rules: Vec<Rule>,
 }
 
-/// One of them.
+/// A limit or default.
 #[derive(Debug, Object)]
 #[oai(rename = "PolicyRule", rename_all = "camelCase")]
 struct Rule {
-    /// As documents and settings call it, with its unit: `max_calls`, `ring_ms`.
+    /// The setting's name, including its unit, such as `max_calls` or `ring_ms`.
     name: String,
-    /// A number or a text; absent: there is no such limit.
+    /// A number or string. Absent if there is no limit.
     #[oai(skip_serializing_if_is_none)]
     value: Option<Any<Value>>,
     set_by: PolicySource,
 }
 
-/// Who set a rule.
+/// The source of a limit or default.
 #[derive(Debug, Clone, Copy, Enum)]
 #[oai(rename_all = "snake_case")]
 enum PolicySource {
@@ -46,27 +46,27 @@ enum PolicySource {
     Nobody,
 }
 
-/// The voices in force.
+/// The active prompt packs.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct PromptPacks {
     prompt_packs: Vec<PromptPack>,
 }
 
-/// The recordings of one language, of which numbers, money, dates and times are put together.
+/// One language's audio clips for speaking numbers, amounts, dates and times.
 #[derive(Debug, Object)]
 struct PromptPack {
     /// `zh` or `en`.
     lang: String,
-    /// Its name and version.
+    /// The pack's name and version.
     source: String,
-    /// Who speaks; may be empty.
+    /// The speaker. May be empty.
     voice: String,
-    /// Under what licence; may be empty.
+    /// The licence. May be empty.
     licence: String,
-    /// Its whole sentences.
+    /// The pack's complete sentences.
     phrases: Vec<String>,
-    /// What its maker should know.
+    /// Warnings for the pack's author.
     warnings: Vec<String>,
 }
 

@@ -20,32 +20,32 @@ const CONTENT_TYPE: &str = "application/problem+json";
 #[derive(Debug)]
 pub(in crate::api) struct Problem(pub(in crate::api) AppError);
 
-/// RFC 9457.
+/// An error response (RFC 9457).
 #[derive(Debug, Object)]
 #[oai(rename = "Problem")]
 struct Body {
-    /// Where the catalogue explains it.
+    /// The error's URL in the error catalogue.
     #[oai(rename = "type")]
     kind: String,
     /// The error's title: in Chinese if `Accept-Language` prefers it, otherwise in English.
     title: String,
     /// The HTTP status.
     status: u16,
-    /// The code's stable name.
+    /// The stable error name.
     code: String,
-    /// The code's five digits.
+    /// The five-digit error code.
     #[oai(rename = "errorCode")]
     error_code: String,
-    /// What exactly is wrong and what was expected.
+    /// What was wrong and what was expected.
     #[oai(skip_serializing_if_is_none)]
     detail: Option<String>,
-    /// The parameter or field that is wrong.
+    /// The invalid parameter or field.
     #[oai(skip_serializing_if_is_none)]
     field: Option<String>,
-    /// The page that says what to do.
+    /// The page that explains how to fix the error.
     #[oai(skip_serializing_if_is_none)]
     docs: Option<String>,
-    /// Names this exchange in the operator's log.
+    /// Identifies this request in the operator's log.
     #[oai(rename = "requestId")]
     request_id: String,
 }

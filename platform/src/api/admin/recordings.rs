@@ -23,7 +23,7 @@ pub(super) struct Recording {
     conversation_id: String,
     /// The appid.
     application: String,
-    /// `writing`, `ready`, `failed` (there is no file of it) or `deleted`.
+    /// `writing`, `ready`, `failed` (no file) or `deleted`.
     state: String,
     created_at: String,
     #[oai(skip_serializing_if_is_none)]
@@ -31,14 +31,14 @@ pub(super) struct Recording {
     #[oai(skip_serializing_if_is_none)]
     deleted_at: Option<String>,
     duration_ms: u64,
-    /// The file's length.
+    /// The file size, in bytes.
     octets: u64,
-    /// What could not be written in time, and is silent in it.
+    /// Milliseconds of audio that could not be written in time and were replaced by silence.
     lost_ms: u64,
-    /// What went wrong.
+    /// The failure reason.
     #[oai(skip_serializing_if_is_none)]
     failure: Option<String>,
-    /// A fresh link for whoever has no credentials; it expires.
+    /// A new, expiring download link that needs no credentials.
     #[oai(skip_serializing_if_is_none)]
     url: Option<String>,
 }
@@ -69,7 +69,7 @@ impl Recording {
 struct RecordingPage {
     /// Newest first.
     recordings: Vec<Recording>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
@@ -94,18 +94,18 @@ impl RecordingsApi {
         &self,
         caller: Caller<ReadRecordings>,
         app: Data<&App>,
-        /// Of this application.
+        /// Filter by application.
         application: Query<Option<String>>,
-        /// Of this conversation.
+        /// Filter by conversation.
         #[oai(name = "conversationId")]
         conversation_id: Query<Option<String>>,
-        /// Begun at this time or later (RFC 3339).
+        /// Started at or after this time (RFC 3339).
         since: Query<Option<String>>,
-        /// Begun before this time (RFC 3339).
+        /// Started before this time (RFC 3339).
         until: Query<Option<String>>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<RecordingPage>, Problem> {
         let filter = RecordingFilter {
@@ -159,7 +159,7 @@ impl RecordingsApi {
         /// The recording.
         #[oai(name = "recordingId")]
         recording_id: Path<String>,
-        /// The part that is asked for, `bytes=0-65535`; one range.
+        /// A single byte range, such as `bytes=0-65535`.
         #[oai(name = "Range")]
         range: Header<Option<String>>,
     ) -> Result<SoundAnswer, Problem> {

@@ -13,37 +13,37 @@ use super::caller::Caller;
 use super::query::{page, range, shown};
 use crate::api::tags::Tags;
 
-/// A request and how it was answered. Passwords, tokens, codes and files are removed.
+/// A logged request and its response. Passwords, tokens, codes and files are removed.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct LoggedRequest {
-    /// The answer's `x-request-id`.
+    /// The response's `x-request-id`.
     id: String,
     at: String,
     method: String,
-    /// With its query.
+    /// The path, including the query string.
     path: String,
     /// The HTTP status.
     status: u16,
-    /// What was answered: a `statusCode` of the published surface, or a problem's `code`.
+    /// The published API's `statusCode`, or a problem's `code`.
     #[oai(skip_serializing_if_is_none)]
     code: Option<String>,
-    /// The five digits of the catalogue of errors, where it failed.
+    /// The five-digit error code, if the request failed.
     #[oai(skip_serializing_if_is_none)]
     error_code: Option<String>,
     latency_ms: u32,
-    /// The credential that it showed; absent where that was not valid.
+    /// The credential used. Absent if it was invalid.
     #[oai(skip_serializing_if_is_none)]
     credential: Option<String>,
-    /// From where it came.
+    /// The client's IP address.
     address: String,
-    /// The `requestid` or `conversationSid` that it was given: its timeline is there.
+    /// The `requestid` or `conversationSid` returned, which identifies the timeline.
     #[oai(skip_serializing_if_is_none)]
     request_id: Option<String>,
-    /// The beginning of its body, where that was JSON.
+    /// The start of the request body, if it was JSON.
     #[oai(skip_serializing_if_is_none)]
     request_body: Option<String>,
-    /// The beginning of the answer; not of what was read with success.
+    /// The start of the response body. Omitted for successful reads.
     #[oai(skip_serializing_if_is_none)]
     response_body: Option<String>,
 }
@@ -54,7 +54,7 @@ struct LoggedRequest {
 struct LoggedRequestPage {
     /// Newest first.
     requests: Vec<LoggedRequest>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
@@ -103,24 +103,24 @@ impl RequestsApi {
         &self,
         caller: Caller<ReadAudit>,
         app: Data<&App>,
-        /// Whose path begins so.
+        /// Filter by path prefix.
         path: Query<Option<String>>,
-        /// With this HTTP method.
+        /// Filter by HTTP method.
         method: Query<Option<String>>,
-        /// With this HTTP status.
+        /// Filter by HTTP status.
         status: Query<Option<u16>>,
-        /// With this `code` or `errorCode`.
+        /// Filter by `code` or `errorCode`.
         code: Query<Option<String>>,
-        /// An `x-request-id`, or the `requestid` or `conversationSid` that was answered.
+        /// Filter by `x-request-id`, or by the `requestid` or `conversationSid` returned.
         #[oai(name = "requestId")]
         request_id: Query<Option<String>>,
-        /// Which came at this time or later (RFC 3339).
+        /// Received at or after this time (RFC 3339).
         since: Query<Option<String>>,
-        /// Which came before this time (RFC 3339).
+        /// Received before this time (RFC 3339).
         until: Query<Option<String>>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<LoggedRequestPage>, Problem> {
         let filter = ApiRequestFilter {

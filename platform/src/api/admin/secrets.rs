@@ -15,23 +15,23 @@ use super::Problem;
 use super::caller::Caller;
 use crate::api::tags::Tags;
 
-/// A fresh signing secret.
+/// A new signing secret.
 #[derive(Debug, Object)]
 struct RotatedSecret {
-    /// `whsec_` and base64 (Standard Webhooks). It is shown this once and can never be read again.
+    /// `whsec_` followed by Base64 (Standard Webhooks). It is returned only once.
     secret: String,
 }
 
-/// A fresh token.
+/// A new token.
 #[derive(Debug, Object)]
 struct RotatedToken {
-    /// The AccountToken. It is shown this once and can never be read again.
+    /// The AccountToken. It is returned only once.
     token: String,
 }
 
 #[derive(ApiResponse)]
 enum RetiredAnswer {
-    /// Callbacks are signed with the newest secret alone.
+    /// Callbacks are now signed with the newest secret only.
     #[oai(status = 204)]
     Retired,
 }

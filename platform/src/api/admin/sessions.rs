@@ -25,16 +25,16 @@ use crate::api::tags::Tags;
 /// As which the session of the one who asks may be named.
 const CURRENT: &str = "current";
 
-/// Who signs in.
+/// Sign-in credentials.
 #[derive(Debug, Object)]
 struct Credentials {
-    /// The user's address.
+    /// The user's email address.
     email: String,
-    /// Their password.
+    /// The user's password.
     password: String,
-    /// The six digits of the second factor, or a recovery code.
+    /// The six-digit two-factor code, or a recovery code.
     code: Option<String>,
-    /// The AccountSid, where the address is a user of several accounts: the answer 409 lists them.
+    /// The AccountSid, if the email address belongs to several accounts. The 409 response lists them.
     /// Empty for the platform itself.
     account: Option<String>,
 }
@@ -43,9 +43,9 @@ struct Credentials {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct SignedIn {
-    /// For `Authorization: Bearer`, ten minutes long.
+    /// The token for `Authorization: Bearer`. Valid for ten minutes.
     access_token: String,
-    /// Until when it holds; refresh the session before.
+    /// The expiry time. Refresh the session before then.
     expires_at: String,
     me: Me,
 }
@@ -56,33 +56,33 @@ pub(super) struct SignedIn {
 struct SessionView {
     id: String,
     created_at: String,
-    /// When it was refreshed the last time.
+    /// When the session was last refreshed.
     last_used_at: String,
-    /// When it ends if nobody goes on with it.
+    /// When the session expires unless it is refreshed.
     expires_at: String,
-    /// From where the user signed in.
+    /// The IP address at sign-in.
     address: String,
-    /// With which program.
+    /// The browser's user agent.
     user_agent: String,
-    /// Whether it is the one that asks.
+    /// Whether this is the current session.
     current: bool,
 }
 
 #[derive(Debug, Object)]
 struct SessionList {
-    /// Those that are not over, the newest first.
+    /// Active sessions, newest first.
     sessions: Vec<SessionView>,
 }
 
 /// An account to choose.
 #[derive(Debug, Object)]
 struct Choice {
-    /// Its AccountSid; empty for the platform itself.
+    /// The AccountSid. Empty for the platform itself.
     sid: String,
     name: String,
 }
 
-/// RFC 9457, with the accounts to choose from.
+/// An error response (RFC 9457) with the accounts to choose from.
 #[derive(Debug, Object)]
 struct Choices {
     #[oai(rename = "type")]
@@ -92,7 +92,7 @@ struct Choices {
     code: String,
     #[oai(rename = "errorCode")]
     error_code: String,
-    /// For `account` of the next try.
+    /// Send one of these as `account` in the next request.
     accounts: Vec<Choice>,
 }
 
@@ -102,22 +102,22 @@ enum SignInAnswer {
     #[oai(status = 201)]
     SignedIn(
         Json<SignedIn>,
-        /// The refresh token, for this browser to keep.
+        /// The refresh token cookie.
         #[oai(header = "Set-Cookie")]
         String,
     ),
-    /// The address and password are right for several accounts.
+    /// The credentials match several accounts.
     #[oai(status = 409, content_type = "application/problem+json")]
     Choose(Json<Choices>),
 }
 
 #[derive(ApiResponse)]
 enum RefreshAnswer {
-    /// The session goes on.
+    /// The session was refreshed.
     #[oai(status = 200)]
     Refreshed(
         Json<SignedIn>,
-        /// The next refresh token, in the old one's place.
+        /// The new refresh token, which replaces the old one.
         #[oai(header = "Set-Cookie")]
         String,
     ),
@@ -125,10 +125,10 @@ enum RefreshAnswer {
 
 #[derive(ApiResponse)]
 enum EndAnswer {
-    /// The session is over: its tokens open nothing any more.
+    /// The session has ended and its tokens are invalid.
     #[oai(status = 204)]
     Ended(
-        /// Takes the refresh token away, where it was this browser's session.
+        /// Clears the refresh cookie if this was the browser's own session.
         #[oai(header = "Set-Cookie")]
         Option<String>,
     ),
@@ -252,7 +252,7 @@ impl SessionsApi {
         &self,
         caller: UserCaller,
         app: Data<&App>,
-        /// The session's `id`, or `current` for the one that asks.
+        /// The session's `id`, or `current` for the current session.
         #[oai(name = "sessionId")]
         session_id: Path<String>,
     ) -> Result<EndAnswer, Problem> {

@@ -14,18 +14,18 @@ use super::caller::OperatorCaller;
 use super::query::shown;
 use crate::api::tags::Tags;
 
-/// How the platform stands.
+/// The platform's status.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct SystemStatus {
-    /// Of this node's program.
+    /// This node's software version.
     version: String,
     nodes: Vec<NodeStatus>,
     database: DatabaseStatus,
-    /// Of this node's data folder.
+    /// The disk that holds this node's data folder.
     #[oai(skip_serializing_if_is_none)]
     disk: Option<DiskStatus>,
-    /// Calls that were dialled and are not over, on all nodes.
+    /// Active calls on all nodes.
     calls_now: u64,
     config: ConfigStatus,
 }
@@ -34,23 +34,23 @@ struct SystemStatus {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct NodeStatus {
-    /// Its number.
+    /// The node number.
     node: String,
-    /// What it does: some of `api`, `calls`, `workers`.
+    /// The node's roles: any of `api`, `calls` and `workers`.
     roles: Vec<String>,
-    /// Of its program.
+    /// The node's software version.
     #[oai(skip_serializing_if_is_none)]
     version: Option<String>,
     #[oai(skip_serializing_if_is_none)]
     started_at: Option<String>,
-    /// Until when it may be taken for alive; renewed every second.
+    /// When the node's lease expires. It is renewed every second.
     lease_until: String,
     is_alive: bool,
-    /// Whether it is the one that answers.
+    /// Whether this is the responding node.
     is_this: bool,
 }
 
-/// Where the rows are.
+/// The database status.
 #[derive(Debug, Object)]
 struct DatabaseStatus {
     /// `sqlite` or `postgresql`.
@@ -58,17 +58,17 @@ struct DatabaseStatus {
     bytes: u64,
 }
 
-/// Room on a disk, bytes.
+/// Disk space, in bytes.
 #[derive(Debug, Object)]
 struct DiskStatus {
     free: u64,
     total: u64,
 }
 
-/// The configuration that the node works with.
+/// The node's active configuration.
 #[derive(Debug, Object)]
 struct ConfigStatus {
-    /// Rises with every change.
+    /// Increases with each change.
     version: i64,
 }
 

@@ -23,7 +23,7 @@ use crate::api::tags::Tags;
 /// A failure's kinds that are shown, the most frequent ones.
 const TOP_FAILURES: usize = 10;
 
-/// How a trunk stands.
+/// A trunk's state.
 #[derive(Debug, Clone, Copy, Enum)]
 #[oai(rename_all = "snake_case")]
 enum TrunkState {
@@ -37,62 +37,62 @@ enum TrunkState {
     Disabled,
 }
 
-/// A carrier peer, as this node sees it.
+/// A trunk, as seen by this node.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct Trunk {
     name: String,
-    /// Host and port, `host` alone where the port comes from SRV records.
+    /// The host and port, or only the host if the port comes from SRV records.
     address: String,
     /// `udp`, `tcp` or `tls`.
     transport: String,
     enabled: bool,
-    /// Whether it gets no new calls until it is resumed.
+    /// Whether the trunk is draining. It gets no new calls until resumed.
     draining: bool,
     #[oai(skip_serializing_if_is_none)]
     draining_since: Option<String>,
-    /// Who began to drain it.
+    /// Who started the drain.
     #[oai(skip_serializing_if_is_none)]
     drained_by: Option<String>,
     state: TrunkState,
-    /// Since when; absent where it is disabled.
+    /// When the trunk entered this state. Absent if it is disabled.
     #[oai(skip_serializing_if_is_none)]
     since: Option<String>,
-    /// `not_registered`, `options_silent`, `calls_refused` or `calls_silent`, where it is down.
+    /// Why the trunk is down: `not_registered`, `options_silent`, `calls_refused` or `calls_silent`.
     #[oai(skip_serializing_if_is_none)]
     why: Option<String>,
-    /// What the trunk said, or what stood in the way.
+    /// The carrier's response or the local error.
     #[oai(skip_serializing_if_is_none)]
     detail: Option<String>,
-    /// When a call is risked again at the latest, where it is down and that is known.
+    /// If the trunk is down, the latest time at which a call is tried again, if known.
     #[oai(skip_serializing_if_is_none)]
     until: Option<String>,
-    /// Where it registers us.
+    /// The registration status, if the trunk uses registration.
     #[oai(skip_serializing_if_is_none)]
     registration: Option<TrunkRegistration>,
-    /// Where it is asked for signs of life.
+    /// The OPTIONS status, if probing is enabled.
     #[oai(skip_serializing_if_is_none)]
     probe: Option<TrunkProbe>,
     load: TrunkLoad,
     counts: TrunkCounts,
-    /// What was last said outside of calls (REGISTER, OPTIONS), oldest first; not in lists.
+    /// Recent REGISTER and OPTIONS messages, oldest first. Omitted in lists.
     #[oai(skip_serializing_if_is_none)]
     last_messages: Option<Vec<TrunkMessage>>,
-    /// The node that sees it so.
+    /// The node that reports this state.
     node: String,
 }
 
-/// One SIP message that is no call's. Its credentials are removed.
+/// A SIP message outside a call, with credentials removed.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct TrunkMessage {
     at: String,
     direction: MessageDirection,
-    /// Our address.
+    /// The platform's address.
     local: String,
-    /// The carrier's.
+    /// The carrier's address.
     remote: String,
-    /// The whole message.
+    /// The full message.
     text: String,
 }
 
@@ -108,74 +108,73 @@ impl From<trunks::TrunkMessage> for TrunkMessage {
     }
 }
 
-/// Our registration with a trunk.
+/// A trunk's SIP registration.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct TrunkRegistration {
-    /// `registered`, `not_registered`, or `pending` before the first answer.
+    /// `registered`, `not_registered`, or `pending` before the first response.
     state: String,
-    /// Until when it holds.
+    /// The expiry time.
     #[oai(skip_serializing_if_is_none)]
     expires_at: Option<String>,
-    /// The SIP status of the last try.
+    /// The SIP status of the last attempt.
     #[oai(skip_serializing_if_is_none)]
     last_code: Option<u16>,
-    /// The registrar's words at the last failure, or what stood in the way.
+    /// The registrar's response or the local error at the last failure.
     #[oai(skip_serializing_if_is_none)]
     text: Option<String>,
 }
 
-/// A trunk's answers to OPTIONS.
+/// A trunk's OPTIONS probe status.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct TrunkProbe {
-    /// How often it is asked, seconds.
+    /// The OPTIONS interval, in seconds.
     every_s: u32,
-    /// Of the last one, where it was answered.
+    /// The round-trip time of the last probe, if it was answered.
     #[oai(skip_serializing_if_is_none)]
     round_trip_ms: Option<f64>,
-    /// When the last one was answered or given up.
+    /// When the last probe was answered or timed out.
     #[oai(skip_serializing_if_is_none)]
     last_at: Option<String>,
-    /// Unanswered ones in a row.
+    /// Consecutive unanswered probes.
     silent_times: u32,
 }
 
-/// What a trunk carries now.
+/// A trunk's current load.
 #[derive(Debug, Default, Object)]
 #[oai(rename_all = "camelCase")]
 struct TrunkLoad {
     calls: u32,
     #[oai(skip_serializing_if_is_none)]
     max_calls: Option<u32>,
-    /// Calls sent to it within the last second.
+    /// Calls sent in the last second.
     cps: u32,
     #[oai(skip_serializing_if_is_none)]
     max_cps: Option<u32>,
 }
 
-/// What became of a trunk's calls since this node was started.
+/// A trunk's call counters since this node started.
 #[derive(Debug, Default, Object)]
 #[oai(rename_all = "camelCase")]
 struct TrunkCounts {
     dialled: u64,
     answered: u64,
-    /// Calls that ended without an answer, by SIP status or by the way in which they ended: the ten
-    /// most frequent.
+    /// Unanswered calls by SIP status or end reason, for the ten most frequent.
     failed_by_code: BTreeMap<String, u64>,
-    /// Calls that were tried again over the next trunk.
+    /// Calls that failed over to the next trunk.
     failed_over: u64,
-    /// Calls that went past it while it was down or being drained.
+    /// Calls that skipped the trunk while it was down or draining.
     skipped: u64,
-    /// Answer-seizure ratio: answered calls among those answered or failed, 0 to 1.
+    /// The answer-seizure ratio: answered calls divided by answered and failed calls, 0 to 1.
     #[oai(skip_serializing_if_is_none)]
     asr: Option<f64>,
 }
 
-/// Every trunk.
+/// All trunks.
 #[derive(Debug, Object)]
 struct TrunkList {
-    /// By name. There are as many as the operator has configured, so there are no pages.
+    /// Sorted by name. The list is not paginated.
     trunks: Vec<Trunk>,
 }
 

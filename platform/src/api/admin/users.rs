@@ -21,7 +21,7 @@ use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::language::Reader;
 use crate::api::tags::Tags;
 
-/// What a user is at the moment.
+/// A user's status.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename = "UserState", rename_all = "snake_case")]
 enum StateName {
@@ -52,51 +52,51 @@ struct User {
     name: Option<String>,
     role: RoleName,
     state: StateName,
-    /// Whether they have a second factor.
+    /// Whether two-factor authentication is on.
     second_factor: bool,
     #[oai(skip_serializing_if_is_none)]
     last_sign_in_at: Option<String>,
-    /// `console`, or `file:NAME` where a resource document names them.
+    /// `console`, or `file:NAME` if a resource document defines the user.
     managed_by: String,
 }
 
 /// The account's users.
 #[derive(Debug, Object)]
 struct UserList {
-    /// By address, those who were invited too.
+    /// Sorted by email address, including invited users.
     users: Vec<User>,
 }
 
-/// What shall change; what is absent stays.
+/// The fields to update. Omitted fields are unchanged.
 #[derive(Debug, Object)]
 struct UserChange {
-    /// For people; empty: none.
+    /// The display name. An empty string clears it.
     #[oai(validator(max_length = 128))]
     name: Option<String>,
     role: Option<RoleName>,
-    /// Whether they may not sign in for now. Their sessions end.
+    /// Whether sign-in is disabled. Disabling a user ends their sessions.
     disabled: Option<bool>,
 }
 
-/// A link to set another password.
+/// A password reset link.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct PasswordReset {
-    /// For this user only. It is shown this once.
+    /// The link, for this user only. It is returned only once.
     url: String,
     expires_at: String,
 }
 
 #[derive(ApiResponse)]
 enum Done {
-    /// It is so from now on.
+    /// The change was saved.
     #[oai(status = 204)]
     Done,
 }
 
 #[derive(ApiResponse)]
 enum ResetAnswer {
-    /// The link, to be handed to the user.
+    /// The link to give to the user.
     #[oai(status = 201)]
     Created(Json<PasswordReset>),
 }
@@ -148,7 +148,7 @@ impl UsersApi {
         &self,
         caller: Caller<ManageUsers>,
         app: Data<&App>,
-        /// The user's address.
+        /// The user's email address.
         email: Path<UserEmail>,
         body: JsonBody<UserChange>,
     ) -> Result<Done, Problem> {
@@ -172,7 +172,7 @@ impl UsersApi {
         &self,
         caller: Caller<ManageUsers>,
         app: Data<&App>,
-        /// The user's address.
+        /// The user's email address.
         email: Path<UserEmail>,
     ) -> Result<Done, Problem> {
         users::remove(&app, &caller.0, &email.0.0).await?;
@@ -193,7 +193,7 @@ impl UsersApi {
         &self,
         caller: Caller<ManageUsers>,
         app: Data<&App>,
-        /// The user's address.
+        /// The user's email address.
         email: Path<UserEmail>,
     ) -> Result<Done, Problem> {
         users::remove_second_factor(&app, &caller.0, &email.0.0).await?;
@@ -215,7 +215,7 @@ impl UsersApi {
         &self,
         operator: OperatorCaller,
         app: Data<&App>,
-        /// The operator's address.
+        /// The operator's email address.
         email: Path<UserEmail>,
     ) -> Result<Done, Problem> {
         users::remove_operators_second_factor(&app, &operator.0, &email.0.0).await?;
@@ -238,9 +238,10 @@ impl UsersApi {
         caller: Caller<ManageUsers>,
         reader: Reader,
         app: Data<&App>,
-        /// The user's address.
+        /// The user's email address.
         email: Path<UserEmail>,
-        /// Makes a repeat safe: the same request with the same key is answered the same, and done once.
+        /// Makes retries safe. A repeated request with the same key runs once and gets the same
+        /// response.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
     ) -> Result<OnceAnswer<ResetAnswer>, Problem> {

@@ -8,23 +8,23 @@ use yunling_domain::error_code::MISSING_PARAMETER;
 
 use crate::api::answer::{Answer, OfRefusal, detail};
 
-/// The envelope of every answer.
+/// The envelope of every response.
 #[derive(Debug, Clone, Default, Object)]
 #[oai(rename = "ConversationEnvelope")]
 pub(super) struct Envelope {
-    /// `00000` success; else the five digits of the failure, explained at /docs/errors.
+    /// `00000` for success, otherwise a five-digit error code. See /docs/errors.
     #[oai(rename = "statusCode")]
     pub(super) status_code: String,
-    /// `success`, or what is wrong in a few words.
+    /// `success`, or a short error message.
     #[oai(rename = "statusMsg")]
     pub(super) status_msg: String,
-    /// The conversation's identifier; present when a call was accepted.
+    /// The conversation ID. Present if a call was accepted.
     #[oai(rename = "conversationSid", skip_serializing_if_is_none, validator(max_length = 64))]
     pub(super) conversation_sid: Option<String>,
-    /// Addition, of addCall: the third party's call.
+    /// Addition: for `addCall`, the third party's call ID.
     #[oai(rename = "callSid", skip_serializing_if_is_none, validator(max_length = 64))]
     pub(super) call_sid: Option<String>,
-    /// Addition: what exactly is wrong, where, and what was expected.
+    /// Addition: what was wrong, where, and what was expected.
     #[oai(rename = "errorDetail", skip_serializing_if_is_none)]
     pub(super) error_detail: Option<String>,
 }

@@ -66,10 +66,10 @@ struct ConversationAnswer {
 struct ConversationsAnswer {
     #[oai(flatten)]
     envelope: Envelope,
-    /// Newest first, those that run too.
+    /// Newest first, including active conversations.
     #[oai(skip_serializing_if_is_none)]
     conversations: Option<Vec<SummaryRecord>>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(rename = "nextCursor", skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
@@ -129,8 +129,8 @@ impl CtcApi {
         /// The application.
         #[oai(name = "applicationSid")]
         application_sid: Path<String>,
-        /// Addition: the same request with the same key gets the same answer and causes no second
-        /// call. Kept for 24 h; another body with the same key is refused.
+        /// Addition: a repeated request with the same key gets the same response and places no second
+        /// call. Keys are kept for 24 hours. Reusing a key with a different body is rejected.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         version: SoftVersion,
@@ -185,7 +185,7 @@ impl CtcApi {
         /// The application.
         #[oai(name = "applicationSid")]
         application_sid: Path<String>,
-        /// The `conversationSid` of its answer.
+        /// The `conversationSid` returned when the call was accepted.
         #[oai(name = "conversationSid")]
         conversation_sid: Path<String>,
         body: ActionBody<ConversationAction>,
@@ -225,7 +225,7 @@ impl CtcApi {
         /// The application.
         #[oai(name = "applicationSid")]
         application_sid: Path<String>,
-        /// The `conversationSid` of its answer.
+        /// The `conversationSid` returned when the call was accepted.
         #[oai(name = "conversationSid")]
         conversation_sid: Path<String>,
     ) -> Answer<ConversationAnswer> {
@@ -270,17 +270,17 @@ impl CtcApi {
         /// The application.
         #[oai(name = "applicationSid")]
         application_sid: Path<String>,
-        /// Made by browser tokens of this subject.
+        /// Filter by the subject of the browser token that placed the call.
         subject: Query<Option<String>>,
-        /// Accepted at this time or later: 14 digits in the account's zone.
+        /// Accepted at or after this time: 14 digits, in the account's time zone.
         #[oai(name = "startTime")]
         start_time: Query<Option<String>>,
-        /// Accepted before this time: 14 digits in the account's zone.
+        /// Accepted before this time: 14 digits, in the account's time zone.
         #[oai(name = "endTime")]
         end_time: Query<Option<String>>,
-        /// The most conversations to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<String>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Answer<ConversationsAnswer> {
         let outcome: Result<_, AppError> = async {
@@ -334,7 +334,7 @@ impl CtcApi {
         /// The application.
         #[oai(name = "applicationSid")]
         application_sid: Path<String>,
-        /// The `conversationSid` of its answer.
+        /// The `conversationSid` returned when the call was accepted.
         #[oai(name = "conversationSid")]
         conversation_sid: Path<String>,
     ) -> Result<Told, Answer<Envelope>> {

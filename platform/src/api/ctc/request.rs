@@ -65,7 +65,7 @@ impl<'a, D: Type> ApiExtractor<'a> for ActionBody<D> {
     }
 }
 
-/// What may be asked of an application's conversations.
+/// A request to create a conversation.
 #[derive(Union)]
 #[oai(discriminator_name = "action", one_of = true)]
 pub(super) enum NewConversation {
@@ -74,7 +74,7 @@ pub(super) enum NewConversation {
     Click2Call(Click2Call),
 }
 
-/// What may be asked of one conversation.
+/// An action on a conversation.
 #[derive(Union)]
 #[oai(discriminator_name = "action", one_of = true)]
 #[expect(clippy::large_enum_variant, reason = "it only describes bodies; none is made")]
@@ -87,89 +87,90 @@ pub(super) enum ConversationAction {
     AddCall(AddCall),
 }
 
-/// Connects two phones: the caller is rung first, then, on its behalf, the callee. Every scalar may
-/// be written as a string or a number.
+/// Rings the caller, then the callee, and connects them. Scalar values can be strings or numbers.
 #[derive(Object)]
 pub(super) struct Click2Call {
-    /// The number of who is rung first: a mobile, a landline with its area code, 400/800 and service
-    /// numbers. Also taken: +86, 0086 or 86 in front, spaces, hyphens, parentheses.
+    /// The number to ring first: a mobile, a landline with area code, or a 400, 800 or service number.
+    /// A +86, 0086 or 86 prefix, spaces, hyphens and parentheses are accepted.
     caller: Text,
     /// The number that the caller is connected to.
     callee: Text,
-    /// The line number that the caller sees. Absent: the account's first one that the application may
-    /// show.
+    /// The caller ID shown to the caller. Default: the application's first allowed caller ID.
     #[oai(rename = "callerCli", skip_serializing_if_is_none)]
     caller_cli: Option<Text>,
     /// Addition: the name of a caller-ID pool, instead of `callerCli`.
     #[oai(rename = "callerCliPool", skip_serializing_if_is_none)]
     caller_cli_pool: Option<Text>,
-    /// The line number that the callee sees; absent: as above.
+    /// The caller ID shown to the callee. Default: the application's first allowed caller ID.
     #[oai(rename = "calleeCli", skip_serializing_if_is_none)]
     callee_cli: Option<Text>,
     /// Addition: the name of a caller-ID pool, instead of `calleeCli`.
     #[oai(rename = "calleeCliPool", skip_serializing_if_is_none)]
     callee_cli_pool: Option<Text>,
-    /// A file of the application's media library that the caller hears after it has answered, before
-    /// the callee is called.
+    /// An audio file from the application's media library, played to the caller after answering and
+    /// before the callee is dialled.
     #[oai(rename = "greetVoice", skip_serializing_if_is_none)]
     greet_voice: Option<Text>,
     /// 0: the caller hears the callee's ringback and failure announcements; 1: the platform's.
     #[oai(rename = "ringbackMode", skip_serializing_if_is_none)]
     ringback_mode: Option<Mode>,
-    /// With `ringbackMode` 1: what the caller hears while the callee rings; absent: a ringback tone.
+    /// With `ringbackMode` 1, the audio played to the caller while the callee rings. Default: a
+    /// ringback tone.
     #[oai(rename = "ringbackVoice", skip_serializing_if_is_none)]
     ringback_voice: Option<Text>,
-    /// With `ringbackMode` 1: what the caller hears when the callee is not reached; absent: a spoken
-    /// announcement.
+    /// With `ringbackMode` 1, the audio played to the caller if the callee is not reached. Default: a
+    /// spoken announcement.
     #[oai(rename = "failVoice", skip_serializing_if_is_none)]
     fail_voice: Option<Text>,
-    /// What the callee alone hears after it has answered, before the two are connected.
+    /// The audio played only to the callee, after answering and before the parties are connected.
     #[oai(rename = "calleeVoice", skip_serializing_if_is_none)]
     callee_voice: Option<Text>,
-    /// What the caller alone hears meanwhile.
+    /// The audio played only to the caller during `calleeVoice`.
     #[oai(rename = "callerVoice", skip_serializing_if_is_none)]
     caller_voice: Option<Text>,
-    /// Your own text, at most 256 bytes of UTF-8; comes back in the callbacks.
+    /// Your own data, returned in callbacks. At most 256 bytes of UTF-8.
     #[oai(rename = "userData", skip_serializing_if_is_none)]
     user_data: Option<Text>,
-    /// Where status callbacks go, instead of the application's address.
+    /// The status callback URL. Overrides the application's.
     #[oai(rename = "statusUrl", skip_serializing_if_is_none)]
     status_url: Option<Text>,
-    /// Where the call record goes, instead of the application's address.
+    /// The CDR callback URL. Overrides the application's.
     #[oai(rename = "cdrUrl", skip_serializing_if_is_none)]
     cdr_url: Option<Text>,
-    /// 0 no recording; 1 from the callee's ringing; 2, or `true`, from its answer.
+    /// 0 does not record. 1 records from when the callee rings. 2 or `true` records from when the
+    /// callee answers.
     #[oai(skip_serializing_if_is_none)]
     record: Option<Record>,
-    /// The longest talk in seconds, counted from when the two are connected; absent or 0: no limit.
+    /// Maximum talk time in seconds, from when the parties are connected. Omit it or send 0 for no
+    /// limit.
     #[oai(rename = "maxDuration", skip_serializing_if_is_none)]
     max_duration: Option<Seconds>,
-    /// What both hear a minute before `maxDuration` is over, where that is more than 60; absent: a
+    /// The audio played to both parties one minute before `maxDuration`, if that exceeds 60. Default: a
     /// spoken announcement.
     #[oai(rename = "lastMinVoice", skip_serializing_if_is_none)]
     last_min_voice: Option<Text>,
-    /// Addition: numbers of those who are called are shown as `138****0001` in callbacks, and to
-    /// readers without the scope `numbers:read`.
+    /// Addition: masks called numbers as `138****0001` in callbacks, and for credentials without the
+    /// `numbers:read` scope.
     #[oai(rename = "maskedCallee", skip_serializing_if_is_none)]
     masked_callee: Option<Flag>,
 }
 
-/// Ends a conversation, in any state; the same again is answered the same.
+/// Ends a conversation in any state. This action is idempotent.
 #[derive(Object)]
 pub(super) struct CancelCall {}
 
-/// Calls a third party into a conversation of two.
+/// Adds a third party to a two-party conversation.
 #[derive(Object)]
 pub(super) struct AddCall {
     /// The third party's number.
     callee: Text,
-    /// The line number that it sees.
+    /// The caller ID shown to the third party.
     #[oai(rename = "calleeCli", skip_serializing_if_is_none)]
     callee_cli: Option<Text>,
     /// Addition: the name of a caller-ID pool, instead of `calleeCli`.
     #[oai(rename = "calleeCliPool", skip_serializing_if_is_none)]
     callee_cli_pool: Option<Text>,
-    /// What the caller hears before the third party is called.
+    /// The audio played to the caller before the third party is dialled.
     #[oai(rename = "greetVoice", skip_serializing_if_is_none)]
     greet_voice: Option<Text>,
     /// As in click2call.
@@ -181,16 +182,16 @@ pub(super) struct AddCall {
     /// As in click2call.
     #[oai(rename = "failVoice", skip_serializing_if_is_none)]
     fail_voice: Option<Text>,
-    /// What the third party alone hears after it has answered.
+    /// The audio played only to the third party after answering.
     #[oai(rename = "calleeVoice", skip_serializing_if_is_none)]
     callee_voice: Option<Text>,
-    /// What the caller alone hears meanwhile.
+    /// The audio played only to the caller during `calleeVoice`.
     #[oai(rename = "callerVoice", skip_serializing_if_is_none)]
     caller_voice: Option<Text>,
-    /// Whether a recording is started where none runs.
+    /// Whether to start recording, if the call is not already being recorded.
     #[oai(skip_serializing_if_is_none)]
     record: Option<Record>,
-    /// How long the third party may ring, seconds, at most 600; absent or 0: 120.
+    /// The third party's ring timeout in seconds, at most 600. Omit it or send 0 for 120.
     #[oai(skip_serializing_if_is_none)]
     timeout: Option<Seconds>,
 }

@@ -15,7 +15,7 @@ use yunling_store::talks::Talk;
 
 use crate::api::voice::national;
 
-/// A conversation, waiting, under way or over.
+/// A queued, active or ended conversation.
 #[derive(Debug, Object)]
 #[oai(rename = "ConversationRecord", rename_all = "camelCase")]
 pub(super) struct ConversationRecord {
@@ -28,26 +28,26 @@ pub(super) struct ConversationRecord {
     user_data: String,
     /// When it was accepted.
     create_time: String,
-    /// When the two were connected.
+    /// When the parties were connected.
     bridge_time: String,
-    /// When it was over.
+    /// When it ended.
     end_time: String,
-    /// `0` to `5`, as in the call record; known once it is `ended`.
+    /// The hang-up reason, `0` to `5`, as in the CDR. Set once the state is `ended`.
     bye_type: String,
     /// `caller`, `callee`, `third_party`, `api`, `time_limit` or `platform`.
     ended_by: String,
-    /// Why it ended, in one word.
+    /// A one-word hang-up reason.
     hangup_reason: String,
     recording_sid: String,
-    /// A fresh link, once the recording can be had.
+    /// A new link to the recording, once it is ready.
     recording_url: String,
     /// Seconds.
     recording_duration: String,
-    /// The SoftVersion of the path that it came on.
+    /// The SoftVersion in the request path.
     api_version: String,
-    /// In the order in which they were dialled.
+    /// In dialling order.
     calls: Vec<LegRecord>,
-    /// What has happened so far, in order.
+    /// The events so far, in order.
     timeline: Vec<TimelineEntry>,
 }
 
@@ -58,7 +58,7 @@ pub(super) struct LegRecord {
     /// `0` the caller, `1` the callee, `2`… third parties.
     call_seq: String,
     call_sid: String,
-    /// The line number shown.
+    /// The caller ID.
     from: String,
     to: String,
     /// `initiated`, `ringing`, `answered`, `completed`; `""` before it is dialled.
@@ -67,27 +67,27 @@ pub(super) struct LegRecord {
     ring_time: String,
     answer_time: String,
     stop_time: String,
-    /// Seconds from the answer to the end.
+    /// Talk time in seconds, from answer to hang-up.
     duration: String,
-    /// `completed`, `no-answer`, `time-out` or `failed`; known once it is over.
+    /// `completed`, `no-answer`, `time-out` or `failed`, once the leg has ended.
     cause: String,
     /// The final SIP status.
     sip_code: String,
 }
 
-/// One thing that happened.
+/// A timeline event.
 #[derive(Debug, Object)]
 #[oai(rename = "ConversationTimelineEntry", rename_all = "camelCase")]
 pub(super) struct TimelineEntry {
-    /// Its place in the conversation, from 0.
+    /// The position in the conversation, from 0.
     pub(super) seq: String,
     timestamp: String,
-    /// What: `dialling`, `ringing`, `answered`, `connected`, `recording_started`, `ended`,
+    /// The event type: `dialling`, `ringing`, `answered`, `connected`, `recording_started`, `ended`,
     /// `talk_finished`, …
     pub(super) event: String,
-    /// Whose leg it happened to; `""` where it concerns all.
+    /// The event's leg, or `""` if it concerns the whole conversation.
     call_seq: String,
-    /// What else is known of it; depends on `event`.
+    /// Event details, which depend on `event`.
     detail: Any<Value>,
 }
 
@@ -96,7 +96,7 @@ pub(super) struct TimelineEntry {
 #[oai(rename = "ConversationSummary", rename_all = "camelCase")]
 pub(super) struct SummaryRecord {
     conversation_sid: String,
-    /// As in a conversation.
+    /// The conversation's state, with the same values as in a single conversation.
     state: String,
     caller: String,
     callee: String,

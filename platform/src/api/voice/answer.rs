@@ -8,26 +8,26 @@ use yunling_domain::error_code::{MALFORMED_JSON, MISSING_APPLICATION, MISSING_PA
 
 use crate::api::answer::{Answer, OfRefusal, detail};
 
-/// The envelope of every answer.
+/// The envelope of every response.
 #[derive(Debug, Clone, Default, Object)]
 pub(super) struct Envelope {
-    /// `0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-    /// refused inside the platform; `-6` every line that may be used is down.
+    /// `0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+    /// invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
     #[oai(rename = "statusCode")]
     pub(super) status_code: String,
-    /// `succ`, or what is wrong in a few words.
+    /// `succ`, or a short error message.
     pub(super) statusmsg: String,
-    /// The request's identifier.
+    /// The request ID.
     #[oai(skip_serializing_if_is_none, validator(max_length = 64))]
     pub(super) requestid: Option<String>,
-    /// The call's identifier; present when a call was accepted.
+    /// The call ID. Present if a call was accepted.
     #[oai(skip_serializing_if_is_none, validator(max_length = 64))]
     pub(super) callid: Option<String>,
-    /// Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-    /// catalogue is at /docs/errors.
+    /// Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+    /// /docs/errors.
     #[oai(rename = "errorCode", skip_serializing_if_is_none)]
     pub(super) error_code: Option<String>,
-    /// Addition: what exactly is wrong, where, and what was expected.
+    /// Addition: what was wrong, where, and what was expected.
     #[oai(rename = "errorDetail", skip_serializing_if_is_none)]
     pub(super) error_detail: Option<String>,
 }

@@ -46,8 +46,8 @@ impl BatchApi {
         /// The account.
         #[oai(name = "accountSid")]
         account_sid: Path<String>,
-        /// Addition: the same request with the same key gets the same answer and causes no second
-        /// batch. Kept for 24 h; another body with the same key is refused.
+        /// Addition: a repeated request with the same key gets the same response and creates no second
+        /// batch. Keys are kept for 24 hours. Reusing a key with a different body is rejected.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         version: SoftVersion,

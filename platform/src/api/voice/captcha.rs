@@ -44,8 +44,8 @@ impl CaptchaApi {
         /// The account.
         #[oai(name = "accountSid")]
         account_sid: Path<String>,
-        /// Addition: the same request with the same key gets the same answer and causes no second
-        /// call. Kept for 24 h; another body with the same key is refused.
+        /// Addition: a repeated request with the same key gets the same response and places no second
+        /// call. Keys are kept for 24 hours. Reusing a key with a different body is rejected.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         version: SoftVersion,

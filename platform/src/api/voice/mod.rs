@@ -40,10 +40,10 @@ struct NoticeAnswer {
     /// The request.
     #[oai(skip_serializing_if_is_none)]
     request: Option<NoticeRecord>,
-    /// Its calls, newest first.
+    /// The request's calls, newest first.
     #[oai(skip_serializing_if_is_none)]
     calls: Option<Vec<CallRecord>>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(rename = "nextCursor", skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
@@ -63,10 +63,10 @@ struct CallAnswer {
 struct CallsAnswer {
     #[oai(flatten)]
     envelope: Envelope,
-    /// Calls that are over, newest first.
+    /// Ended calls, newest first.
     #[oai(skip_serializing_if_is_none)]
     calls: Option<Vec<CallRecord>>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(rename = "nextCursor", skip_serializing_if_is_none)]
     next_cursor: Option<String>,
 }
@@ -119,8 +119,8 @@ impl VoiceApi {
         /// The account.
         #[oai(name = "accountSid")]
         account_sid: Path<String>,
-        /// Addition: the same request with the same key gets the same answer and causes no second
-        /// call. Kept for 24 h; another body with the same key is refused.
+        /// Addition: a repeated request with the same key gets the same response and places no second
+        /// call. Keys are kept for 24 hours. Reusing a key with a different body is rejected.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         version: SoftVersion,
@@ -176,11 +176,11 @@ impl VoiceApi {
         /// The account.
         #[oai(name = "accountSid")]
         account_sid: Path<String>,
-        /// The `requestid` of its answer.
+        /// The `requestid` returned when the request was accepted.
         requestid: Path<String>,
-        /// The most calls to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<String>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Answer<NoticeAnswer> {
         let outcome: Result<_, AppError> = async {
@@ -252,23 +252,23 @@ impl VoiceApi {
         /// The account.
         #[oai(name = "accountSid")]
         account_sid: Path<String>,
-        /// Of this application.
+        /// Filter by application.
         appid: Query<Option<String>>,
-        /// Of this request.
+        /// Filter by request ID.
         requestid: Query<Option<String>>,
-        /// To this number.
+        /// Filter by called number.
         to: Query<Option<String>>,
-        /// With this line number shown.
+        /// Filter by caller ID.
         from: Query<Option<String>>,
-        /// `0` answered, `1` not.
+        /// `0` for answered, `1` for not answered.
         result: Query<Option<String>>,
-        /// Begun at this time or later: 14 digits in the account's zone.
+        /// Started at or after this time: 14 digits, in the account's time zone.
         starttime: Query<Option<String>>,
-        /// Begun before this time: 14 digits in the account's zone.
+        /// Started before this time: 14 digits, in the account's time zone.
         endtime: Query<Option<String>>,
-        /// The most calls to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<String>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Answer<CallsAnswer> {
         let outcome: Result<_, AppError> = async {

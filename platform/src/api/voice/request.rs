@@ -60,144 +60,139 @@ impl<'a, T: Type, const LIMIT: usize> ApiExtractor<'a> for VoiceBody<T, LIMIT> {
     }
 }
 
-/// A voice notice to one number. Every scalar may be written as a string or a number; unknown fields
-/// are passed over.
+/// A voice notification to one number. Scalar values can be strings or numbers. Unknown fields are
+/// ignored.
 #[derive(Object)]
 pub(super) struct NoticeRequest {
-    /// The application's number.
+    /// The application ID.
     appid: Text,
-    /// The number to call: a mobile number, or a landline with its area code. Also taken: +86, 0086
-    /// or 86 in front, spaces, hyphens, parentheses.
+    /// The number to call: a mobile, or a landline with area code. A +86, 0086 or 86 prefix, spaces,
+    /// hyphens and parentheses are accepted.
     to: Text,
     /// Addition: an extension, sent as DTMF one second after the answer and before the contents. 1 to 32
     /// of `0`-`9`, `*` and `#`; each comma adds a pause of one second.
     #[oai(skip_serializing_if_is_none)]
     extension: Option<Text>,
-    /// The line number that the callee sees. Absent: the account's first one that the application
-    /// may show.
+    /// The caller ID. Default: the application's first allowed caller ID.
     #[oai(skip_serializing_if_is_none)]
     from: Option<Text>,
     /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
     #[oai(rename = "fromPool", skip_serializing_if_is_none)]
     from_pool: Option<Text>,
-    /// What is said, in order.
+    /// The items to play, in order.
     #[oai(validator(min_items = 1, max_items = 50))]
     contents: Vec<NoticeContent>,
-    /// Your own text, at most 4 KiB of UTF-8; comes back in the result callback.
+    /// Your own data, returned in the result callback. At most 4 KiB of UTF-8.
     #[oai(skip_serializing_if_is_none)]
     userdata: Option<Text>,
-    /// How often the contents are played unasked.
+    /// The play count, excluding replays that the listener requests.
     #[oai(skip_serializing_if_is_none)]
     times: Option<Times>,
-    /// The key by which the listener confirms. Wins over `repeatkey`.
+    /// The confirmation key. Takes precedence over `repeatkey`.
     #[oai(skip_serializing_if_is_none)]
     finishkey: Option<KeyRule>,
-    /// The key by which the listener hears it again; 10 plays in all at most.
+    /// The replay key. The message plays at most 10 times in total.
     #[oai(skip_serializing_if_is_none)]
     repeatkey: Option<KeyRule>,
-    /// A file of the application's media library that is played after `finishkey`.
+    /// An audio file from the application's media library, played after `finishkey`.
     #[oai(skip_serializing_if_is_none)]
     finishvoice: Option<Text>,
-    /// Addition: the language of contents that name none.
+    /// Addition: the default language of the contents.
     #[oai(skip_serializing_if_is_none)]
     lang: Option<Lang>,
-    /// Addition: where the result callback goes, instead of the application's address.
+    /// Addition: the result callback URL. Overrides the application's.
     #[oai(rename = "cdrUrl", skip_serializing_if_is_none)]
     cdr_url: Option<Text>,
-    /// Addition: as `cdrUrl`, for status callbacks.
+    /// Addition: the status callback URL. Overrides the application's.
     #[oai(rename = "statusUrl", skip_serializing_if_is_none)]
     status_url: Option<Text>,
 }
 
-/// A voice notice to many numbers. Every scalar may be written as a string or a number; unknown fields
-/// are passed over.
+/// A voice notification to many numbers. Scalar values can be strings or numbers. Unknown fields are
+/// ignored.
 #[derive(Object)]
 pub(super) struct BatchNoticeRequest {
-    /// The application's number.
+    /// The application ID.
     appid: Text,
-    /// The numbers to call, at most 100,000, separated by commas (ASCII or full-width), `、`, semicolons
-    /// or line ends; each as `to` of a voice notice.
-    /// Spaces around them are passed over, duplicates are dropped. An entry that is no number gets a
-    /// result callback of its own.
+    /// Up to 100,000 numbers, separated by commas (ASCII or full-width), `、`, semicolons or line
+    /// breaks. Each has the format of a single notification's `to`. Surrounding spaces and duplicates
+    /// are ignored. An invalid entry gets its own result callback.
     to: Text,
-    /// The line number that the callees see. Absent: the account's first one that the application
-    /// may show.
+    /// The caller ID. Default: the application's first allowed caller ID.
     #[oai(skip_serializing_if_is_none)]
     from: Option<Text>,
     /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
     #[oai(rename = "fromPool", skip_serializing_if_is_none)]
     from_pool: Option<Text>,
-    /// What is said, in order.
+    /// The items to play, in order.
     #[oai(validator(min_items = 1, max_items = 50))]
     contents: Vec<NoticeContent>,
-    /// Your own text, at most 4 KiB of UTF-8; comes back in every result callback.
+    /// Your own data, returned in every result callback. At most 4 KiB of UTF-8.
     #[oai(skip_serializing_if_is_none)]
     userdata: Option<Text>,
-    /// How often the contents are played unasked.
+    /// The play count, excluding replays that the listener requests.
     #[oai(skip_serializing_if_is_none)]
     times: Option<Times>,
-    /// The key by which the listener confirms. Wins over `repeatkey`.
+    /// The confirmation key. Takes precedence over `repeatkey`.
     #[oai(skip_serializing_if_is_none)]
     finishkey: Option<KeyRule>,
-    /// The key by which the listener hears it again; 10 plays in all at most.
+    /// The replay key. The message plays at most 10 times in total.
     #[oai(skip_serializing_if_is_none)]
     repeatkey: Option<KeyRule>,
-    /// A file of the application's media library that is played after `finishkey`.
+    /// An audio file from the application's media library, played after `finishkey`.
     #[oai(skip_serializing_if_is_none)]
     finishvoice: Option<Text>,
-    /// Addition: the language of contents that name none.
+    /// Addition: the default language of the contents.
     #[oai(skip_serializing_if_is_none)]
     lang: Option<Lang>,
-    /// Addition: where the result callbacks go, instead of the application's address.
+    /// Addition: the result callback URL. Overrides the application's.
     #[oai(rename = "cdrUrl", skip_serializing_if_is_none)]
     cdr_url: Option<Text>,
-    /// Addition: as `cdrUrl`, for status callbacks.
+    /// Addition: the status callback URL. Overrides the application's.
     #[oai(rename = "statusUrl", skip_serializing_if_is_none)]
     status_url: Option<Text>,
 }
 
-/// A voice captcha. Every scalar may be written as a string or a number; unknown fields are passed
-/// over.
+/// A voice verification code. Scalar values can be strings or numbers. Unknown fields are ignored.
 #[derive(Object)]
 pub(super) struct CaptchaRequest {
-    /// The application's number.
+    /// The application ID.
     appid: Text,
-    /// What is spelled: 4 to 8 digits and letters, in either case.
+    /// The code to spell: 4 to 8 digits or letters, in either case.
     code: Text,
     /// The number to call: a mobile number, or a landline with its area code.
     to: Text,
-    /// The line number that the callee sees. Absent: the account's first one that the application
-    /// may show.
+    /// The caller ID. Default: the application's first allowed caller ID.
     #[oai(skip_serializing_if_is_none)]
     from: Option<Text>,
     /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
     #[oai(rename = "fromPool", skip_serializing_if_is_none)]
     from_pool: Option<Text>,
-    /// The language that it is spelled in.
+    /// The language in which the code is spelled.
     #[oai(skip_serializing_if_is_none)]
     lang: Option<Lang>,
-    /// Your own text, at most 4 KiB of UTF-8; comes back in the result callback.
+    /// Your own data, returned in the result callback. At most 4 KiB of UTF-8.
     #[oai(skip_serializing_if_is_none)]
     userdata: Option<Text>,
-    /// Addition: where the result callback goes, instead of the application's address.
+    /// Addition: the result callback URL. Overrides the application's.
     #[oai(rename = "cdrUrl", skip_serializing_if_is_none)]
     cdr_url: Option<Text>,
-    /// Addition: as `cdrUrl`, for status callbacks.
+    /// Addition: the status callback URL. Overrides the application's.
     #[oai(rename = "statusUrl", skip_serializing_if_is_none)]
     status_url: Option<Text>,
 }
 
-/// One thing that is said.
+/// One item of a message.
 #[derive(Object)]
 pub(super) struct NoticeContent {
-    /// What `content` is.
+    /// The type of `content`.
     #[oai(rename = "type")]
     kind: ContentType,
-    /// `voice`: a file of the application's media library. `time`: `YYYY-MM-DD`, `YYYY-MM-DD HH:mm:ss`
-    /// or `HH:mm`. `money`: an amount in yuan with at most 2 decimals. `number`: a cardinal. `digits`:
-    /// digits and letters, one by one.
+    /// `voice`: an audio file in the application's media library. `time`: `YYYY-MM-DD`,
+    /// `YYYY-MM-DD HH:mm:ss` or `HH:mm`. `money`: an amount in yuan with at most 2 decimals. `number`:
+    /// a cardinal number. `digits`: digits and letters, read one by one.
     content: Text,
-    /// Addition: the language that it is spoken in.
+    /// Addition: the language of this item.
     #[oai(skip_serializing_if_is_none)]
     lang: Option<Lang>,
 }

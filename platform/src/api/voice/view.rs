@@ -9,48 +9,49 @@ use yunling_store::attempts::{Attempt, AttemptState};
 use yunling_store::calls::Cdr;
 use yunling_store::requests::Request;
 
-/// A request that was accepted.
+/// An accepted request.
 #[derive(Debug, Object)]
 pub(super) struct NoticeRecord {
     requestid: String,
     appid: String,
     /// `accepted`, `expanding`, `cancelled` or `finished`.
     state: String,
-    /// As the request gave it.
+    /// The `to` value from the request.
     to: String,
-    /// The line number that the request asked for.
+    /// The requested caller ID.
     from: String,
     userdata: String,
     /// When it was accepted.
     createtime: String,
-    /// The SoftVersion of the path that it came on.
+    /// The SoftVersion in the request path.
     #[oai(rename = "apiVersion")]
     api_version: String,
 }
 
-/// A call, waiting, under way or over.
+/// A queued, active or ended call.
 #[derive(Debug, Object)]
 pub(super) struct CallRecord {
     callid: String,
     requestid: String,
     conversationid: String,
     appid: String,
-    /// `queued`, `dialing`, `ringing`, `answered` or `ended`. What follows is known once it is `ended`.
+    /// `queued`, `dialing`, `ringing`, `answered` or `ended`. The result fields are set once the call
+    /// has ended.
     state: String,
     to: String,
-    /// The line number shown.
+    /// The caller ID.
     from: String,
     starttime: String,
     ringtime: String,
     answertime: String,
     endtime: String,
-    /// Seconds from the answer to the end; `0` unanswered.
+    /// Talk time in seconds, from answer to hang-up. `0` if unanswered.
     duration: String,
-    /// `0` if and only if the callee answered, else `1`.
+    /// `0` if the callee answered, otherwise `1`.
     result: String,
-    /// `1` not answered in time, `2` any other failure; `""` when answered.
+    /// `1` for a ring timeout, `2` for any other failure, `""` if answered.
     reason: String,
-    /// The confirming key.
+    /// The confirmation key that was pressed.
     inputkey: String,
     /// `completed`, `no-answer`, `time-out` or `failed`.
     #[oai(rename = "callCause")]

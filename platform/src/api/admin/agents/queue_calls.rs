@@ -55,9 +55,9 @@ struct QueueCall {
     to: String,
     /// Whether the customer asked for the call.
     is_call_back: bool,
-    /// How often it was dialled.
+    /// The number of dial attempts.
     tries: i32,
-    /// Its place in the queue, RFC 3339.
+    /// The time that determines its queue position (RFC 3339).
     queued_at: String,
 }
 

@@ -9,7 +9,7 @@ use yunling_domain::{Micros, Number};
 
 use crate::api::admin::query::{range, shown};
 
-/// What a campaign says, when, how often, and what callees see.
+/// A campaign's message, schedule, retries and caller IDs.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct NewCampaign {
@@ -17,31 +17,30 @@ pub(super) struct NewCampaign {
     name: String,
     /// The application.
     appid: String,
-    /// What is said, as of a notice; `{name}` in a `content` stands for the column `name` of the
-    /// list.
-    /// Required unless `queue` is set.
+    /// The message, as in a voice notification. `{name}` in a `content` is replaced by the contact
+    /// list's `name` column. Required unless `queue` is set.
     #[oai(default)]
     contents: Vec<CampaignContent>,
     /// Connects customers who answer to this queue, dialling one customer per free agent. `contents` is
     /// then an optional greeting, played once.
     #[oai(skip_serializing_if_is_none)]
     queue: Option<String>,
-    /// The language of contents that name none: `zh` or `en`.
+    /// The default language of the contents: `zh` or `en`.
     #[oai(skip_serializing_if_is_none)]
     lang: Option<String>,
-    /// How often it is said, 1 to 3; usually 2.
+    /// The play count, 1 to 3. Default: 2.
     #[oai(skip_serializing_if_is_none)]
     times: Option<u8>,
-    /// The key that confirms.
+    /// The confirmation key.
     #[oai(skip_serializing_if_is_none)]
     finishkey: Option<String>,
-    /// The key that asks for a replay.
+    /// The replay key.
     #[oai(skip_serializing_if_is_none)]
     repeatkey: Option<String>,
-    /// The voice file that is played after the confirming key.
+    /// The audio file played after the confirmation key.
     #[oai(skip_serializing_if_is_none)]
     finishvoice: Option<String>,
-    /// What result callbacks echo where a row of the list has no `userdata` of its own.
+    /// Returned in result callbacks for rows without their own `userdata`.
     #[oai(skip_serializing_if_is_none)]
     userdata: Option<String>,
     /// URL for result callbacks. By default, the application's current `notice_url`. In an update, omit
@@ -51,19 +50,19 @@ pub(super) struct NewCampaign {
     /// Returned while `cdrUrl` is inherited. A definition sent with the same URL in both fields inherits.
     #[oai(skip_serializing_if_is_none)]
     inherited_cdr_url: Option<String>,
-    /// Where it is told once, as `campaignFinished`, that the campaign is over; absent: nowhere.
+    /// The URL that receives one `campaignFinished` callback when the campaign ends. Default: none.
     #[oai(skip_serializing_if_is_none)]
     finished_url: Option<String>,
-    /// Nobody is called before; RFC 3339.
+    /// The earliest time to place calls (RFC 3339).
     #[oai(skip_serializing_if_is_none)]
     starts_at: Option<String>,
-    /// Nobody is called at or after it; RFC 3339.
+    /// No calls are placed at or after this time (RFC 3339).
     #[oai(skip_serializing_if_is_none)]
     ends_at: Option<String>,
-    /// Calling hours in the callee's zone; where there are none, those that the operator allows.
+    /// Calling hours in the callee's time zone. Default: the hours that the operator allows.
     #[oai(default)]
     windows: Vec<CallingWindow>,
-    /// Dates in the callee's zone on which nobody is called.
+    /// Dates without calls, in the callee's time zone.
     #[oai(default)]
     holidays: Vec<String>,
     /// A `schedules` resource of the account. Calls are made only while it is open, including its
@@ -74,28 +73,28 @@ pub(super) struct NewCampaign {
     /// make-up workdays if `windows` cover Monday to Friday.
     #[oai(skip_serializing_if_is_none)]
     national_calendar: Option<bool>,
-    /// The zone of callees whose number does not tell it; absent: the account's.
+    /// The time zone used if it cannot be derived from the number. Default: the account's.
     #[oai(skip_serializing_if_is_none)]
     zone: Option<String>,
-    /// Zones by the beginning of numbers, before those that we know.
+    /// Time zones by number prefix. They override the built-in ones.
     #[oai(default)]
     zones: Vec<ZoneOfPrefix>,
-    /// When a number is called again; at most one for each kind of call.
+    /// Retry rules, at most one per outcome.
     #[oai(default)]
     retries: Vec<CampaignRetry>,
-    /// How often one callee is called, by all campaigns of the account together.
+    /// Call limits per callee, across all of the account's campaigns.
     #[oai(skip_serializing_if_is_none)]
     caps: Option<CampaignCaps>,
-    /// What callees see; absent: the application's first caller ID.
+    /// Caller ID selection. Default: the application's first caller ID.
     #[oai(skip_serializing_if_is_none)]
     caller_ids: Option<CampaignCallerIds>,
-    /// Makes it a recurring campaign: minute, hour, day of the month, month, day of the week, in the
-    /// zone above. Each time a run of it calls the whole list.
+    /// Makes the campaign recurring: minute, hour, day of month, month and day of week, in `zone`. Each
+    /// run calls the whole list.
     #[oai(skip_serializing_if_is_none)]
     cron: Option<String>,
 }
 
-/// One item of what is said.
+/// One item of the message.
 #[derive(Debug, Object)]
 pub(super) struct CampaignContent {
     /// `voice`, `time`, `money`, `number` or `digits`.
@@ -110,7 +109,7 @@ pub(super) struct CampaignContent {
 /// Hours of some days of the week.
 #[derive(Debug, Object)]
 pub(super) struct CallingWindow {
-    /// `mon` to `sun`; empty: every day.
+    /// `mon` to `sun`. Empty means every day.
     #[oai(default)]
     days: Vec<String>,
     /// `HH:MM`
@@ -119,28 +118,28 @@ pub(super) struct CallingWindow {
     to: String,
 }
 
-/// The zone of numbers.
+/// The time zone for a number prefix.
 #[derive(Debug, Object)]
 pub(super) struct ZoneOfPrefix {
-    /// Their beginning, such as `+1212` or `0991`.
+    /// The number prefix, such as `+1212` or `0991`.
     prefix: String,
-    /// IANA name.
+    /// The IANA time zone name.
     zone: String,
 }
 
-/// When a number is called again after one kind of call.
+/// The retry rule for one outcome.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CampaignRetry {
     on: RetryAfter,
-    /// Minutes after the first such call, after the second…: as many further calls as entries.
+    /// The delay before each retry, in minutes. Each entry adds one retry.
     after_min: Vec<u32>,
-    /// The next call shows another caller ID.
+    /// Whether the retry uses a different caller ID.
     #[oai(default)]
     other_caller_id: bool,
 }
 
-/// What a call came to that is tried again.
+/// The call outcome that triggers a retry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
 #[oai(rename_all = "snake_case")]
 pub(super) enum RetryAfter {
@@ -174,49 +173,49 @@ impl RetryAfter {
     }
 }
 
-/// How often one callee is called, by all campaigns of the account together; days and weeks of the
-/// callee's zone.
+/// Call limits per callee, across all of the account's campaigns. Days and weeks are in the callee's
+/// time zone.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CampaignCaps {
     #[oai(skip_serializing_if_is_none)]
     a_day: Option<u32>,
-    /// From Monday on.
+    /// The weekly limit. Weeks start on Monday.
     #[oai(skip_serializing_if_is_none)]
     a_week: Option<u32>,
 }
 
-/// What callees see.
+/// Caller ID selection.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CampaignCallerIds {
-    /// Caller IDs that the application may show, in order.
+    /// Caller IDs that the application can use, in order.
     #[oai(default)]
     numbers: Vec<String>,
-    /// A pool of caller IDs in place of numbers and of all that follows; as it is now.
+    /// A caller ID pool to use instead of the other fields, with its current settings.
     #[oai(skip_serializing_if_is_none)]
     pool: Option<String>,
-    /// Each is shown equally often; else the first that may be.
+    /// Uses the caller IDs in turn. Otherwise the first eligible one is used.
     #[oai(default)]
     rotate: bool,
-    /// A callee sees the caller ID that called last time.
+    /// Reuses the caller ID that last called the callee.
     #[oai(default)]
     sticky: bool,
-    /// A callee sees a caller ID of the own area, where there is one.
+    /// Prefers a caller ID from the callee's area.
     #[oai(default)]
     local_presence: bool,
-    /// When a caller ID is left alone for a while.
+    /// When to suspend a caller ID temporarily.
     #[oai(skip_serializing_if_is_none)]
     rest: Option<CallerIdRest>,
 }
 
-/// A caller ID rests when fewer than `belowPercent` of its last `overCalls` calls were answered.
+/// Suspends a caller ID when fewer than `belowPercent` of its last `overCalls` calls were answered.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CallerIdRest {
     below_percent: u8,
     over_calls: u32,
-    /// So long, minutes.
+    /// The suspension time, in minutes.
     rest_min: u32,
 }
 

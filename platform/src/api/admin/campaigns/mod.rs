@@ -42,7 +42,7 @@ const USUAL_PAGE: u32 = 50;
 
 #[derive(ApiResponse)]
 enum CreatedAnswer {
-    /// The campaign was made: a draft without numbers.
+    /// The campaign was created as a draft without numbers.
     #[oai(status = 201)]
     Created(Json<Campaign>),
 }
@@ -67,7 +67,8 @@ impl CampaignsApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// Makes a repeat safe: the same request with the same key is answered the same, and done once.
+        /// Makes retries safe. A repeated request with the same key runs once and gets the same
+        /// response.
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: SpellChecked<NewCampaign>,
@@ -96,9 +97,9 @@ impl CampaignsApi {
         /// Only runs of this recurring campaign.
         #[oai(name = "runOf")]
         run_of: Query<Option<String>>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextCursor` of the page before.
+        /// The `nextCursor` of the previous page.
         cursor: Query<Option<String>>,
     ) -> Result<Json<CampaignPage>, Problem> {
         let page = page(limit.0, cursor.0.as_deref())?;
@@ -124,7 +125,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
@@ -148,7 +149,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
         body: SpellChecked<NewCampaign>,
@@ -176,7 +177,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
         body: CsvBody,
@@ -200,7 +201,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
         body: CsvBody,
@@ -222,7 +223,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
         body: CsvBody,
@@ -246,12 +247,12 @@ impl CampaignsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
-        /// The `nextAfter` of the page before.
+        /// The `nextAfter` of the previous page.
         after: Query<Option<u32>>,
     ) -> Result<Json<CampaignNumberPage>, Problem> {
         let limit = limit.0.unwrap_or(USUAL_PAGE);
@@ -282,7 +283,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<CsvFile, Problem> {
@@ -310,7 +311,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<CsvFile, Problem> {
@@ -339,7 +340,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<CampaignPlan>, Problem> {
@@ -361,7 +362,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<CampaignReport>, Problem> {
@@ -383,7 +384,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<CsvFile, Problem> {
@@ -406,7 +407,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
@@ -427,7 +428,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
@@ -448,7 +449,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {
@@ -470,7 +471,7 @@ impl CampaignsApi {
         &self,
         caller: Caller<SendNotices>,
         app: Data<&App>,
-        /// The campaign.
+        /// The campaign ID.
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
     ) -> Result<Json<Campaign>, Problem> {

@@ -11,67 +11,67 @@ use yunling_store::campaigns::{CampaignState, NumberRow, Progress};
 use super::definition::NewCampaign;
 use crate::api::admin::query::shown;
 
-/// How far a campaign is.
+/// A campaign's progress.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CampaignSummary {
     campaign_id: String,
     name: String,
     appid: String,
-    /// `draft`, `loading`, `running`, `paused`, `cancelled` or `finished`. A cancelled one is over
-    /// when `finishedAt` is there.
+    /// `draft`, `loading`, `running`, `paused`, `cancelled` or `finished`. A cancelled campaign has
+    /// ended once `finishedAt` is set.
     state: String,
-    /// Of a run: the recurring campaign.
+    /// For a run, the recurring campaign that it belongs to.
     #[oai(skip_serializing_if_is_none)]
     run_of: Option<String>,
-    /// Of a recurring one: when its next run begins.
+    /// For a recurring campaign, the start of the next run.
     #[oai(skip_serializing_if_is_none)]
     next_run_at: Option<String>,
-    /// Of a recurring one: the last time that was left out, because the run before still went on.
+    /// For a recurring campaign, the last run skipped because the previous one was still active.
     #[oai(skip_serializing_if_is_none)]
     skipped_run_at: Option<String>,
     created_at: String,
     #[oai(skip_serializing_if_is_none)]
     started_at: Option<String>,
-    /// When its last number was done.
+    /// When the last number was completed.
     #[oai(skip_serializing_if_is_none)]
     finished_at: Option<String>,
-    /// Its numbers. The counts below add up to it.
+    /// The count of numbers, which is the sum of the counts by outcome.
     total: u32,
-    /// Rows of the list that were not taken.
+    /// The number of rejected rows.
     rejected: u32,
-    /// Rows of the list that named a number again.
+    /// The number of duplicate rows.
     duplicates: u32,
-    /// Calls that were dialled and are over.
+    /// The number of dialled calls that have ended.
     calls: u32,
     counts: CampaignCounts,
 }
 
-/// A campaign's numbers by what became of them.
+/// A campaign's numbers by outcome.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CampaignCounts {
-    /// They wait for their time.
+    /// Waiting for their calling time.
     waiting: u32,
-    /// They wait for a line, or their calls are under way.
+    /// Waiting for a line, or in a call.
     out: u32,
-    /// Somebody answered and pressed the confirming key.
+    /// Answered and confirmed by key.
     confirmed: u32,
-    /// Somebody answered.
+    /// Answered.
     answered: u32,
-    /// The last call met a busy line.
+    /// The last call was busy.
     busy: u32,
-    /// Nobody answered the last call.
+    /// The last call was not answered.
     no_answer: u32,
-    /// The callee sent the last call away.
+    /// The last call was declined.
     declined: u32,
-    /// There is no such number.
+    /// The number does not exist.
     no_such_number: u32,
     /// The last call could not be connected.
     failed: u32,
-    /// A rule let no call through.
+    /// Blocked by a rule.
     refused: u32,
-    /// The campaign was cancelled before.
+    /// Cancelled before completion.
     cancelled: u32,
 }
 
@@ -123,7 +123,7 @@ impl From<&Progress> for CampaignSummary {
 #[oai(rename_all = "camelCase")]
 pub(super) struct Campaign {
     progress: CampaignSummary,
-    /// As it was asked for, with what was left out.
+    /// The submitted definition, with defaults filled in.
     definition: NewCampaign,
     /// While the state is `loading`: how many numbers of the incoming list are stored so far.
     #[oai(skip_serializing_if_is_none)]
@@ -156,7 +156,7 @@ impl From<CampaignView> for Campaign {
 pub(super) struct CampaignPage {
     /// Newest first.
     pub(super) campaigns: Vec<CampaignSummary>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[oai(skip_serializing_if_is_none)]
     pub(super) next_cursor: Option<String>,
 }
@@ -165,22 +165,22 @@ pub(super) struct CampaignPage {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CampaignNumber {
-    /// National form.
+    /// The number in national format.
     number: String,
-    /// What its callbacks echo, where that is its own.
+    /// The row's own user data, returned in its callbacks.
     #[oai(skip_serializing_if_is_none)]
     userdata: Option<String>,
     /// `waiting`, `out` or `done`.
     state: String,
-    /// What it came to, as the counts are called.
+    /// The outcome, named as in the counts.
     #[oai(skip_serializing_if_is_none)]
     result: Option<String>,
-    /// What it waits for, or what ended it without a call.
+    /// The rule that delays the number, or that ended it without a call.
     #[oai(skip_serializing_if_is_none)]
     rule: Option<String>,
-    /// Its calls that were dialled and are over.
+    /// The number of dialled calls that have ended.
     calls: u32,
-    /// When it is asked about next.
+    /// When the number is next evaluated.
     #[oai(skip_serializing_if_is_none)]
     next_at: Option<String>,
 }
@@ -203,72 +203,72 @@ impl From<NumberRow> for CampaignNumber {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CampaignNumberPage {
-    /// In the order of the list.
+    /// In list order.
     pub(super) numbers: Vec<CampaignNumber>,
-    /// What `after` is for the next page; absent on the last one.
+    /// The `after` value for the next page. Absent on the last page.
     #[oai(skip_serializing_if_is_none)]
     pub(super) next_after: Option<u32>,
 }
 
-/// What came of a list.
+/// The result of a contact list upload.
 #[derive(Debug, Object)]
 pub(super) struct UploadedList {
-    /// Numbers that the campaign has now.
+    /// The count of numbers now in the campaign.
     pub(super) total: u32,
-    /// Those of them that are new.
+    /// The count of numbers added.
     pub(super) added: u32,
-    /// Rows that were not; `rejected.csv` says why.
+    /// The number of rejected rows. `rejected.csv` gives the reasons.
     pub(super) rejected: u32,
-    /// Rows that named a number again; the first one counts.
+    /// The number of duplicate rows. The first occurrence is kept.
     pub(super) duplicates: u32,
 }
 
-/// What a campaign would do now, if nobody answered and lines were free.
+/// A campaign dry run, which assumes free lines and no answered calls.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CampaignPlan {
-    /// The moment that was asked about: now, or when a recurring campaign comes round next.
+    /// The evaluated time: now, or a recurring campaign's next run.
     at: String,
-    /// Numbers that wait, all of which were asked about.
+    /// The count of pending numbers, all of which were evaluated.
     waiting: u32,
-    /// Those that would be called then.
+    /// Numbers that would be called at that time.
     now: u32,
-    /// Those that would be called later, by the hour.
+    /// Numbers that would be called later, by hour.
     later: Vec<PlannedHour>,
-    /// Those that would not be called, by the campaign's rule.
+    /// Numbers that would not be called, by campaign rule.
     never: BTreeMap<String, u32>,
-    /// Those that the gate would refuse, by the gate's rule.
+    /// Numbers that the outbound policy would reject, by policy rule.
     refused: BTreeMap<String, u32>,
-    /// The first 200, one by one.
+    /// Details of the first 200 numbers.
     numbers: Vec<PlannedNumber>,
 }
 
-/// Numbers whose time begins within one hour.
+/// Numbers that become due within one hour.
 #[derive(Debug, Object)]
 pub(super) struct PlannedHour {
-    /// The hour's beginning.
+    /// The start of the hour.
     at: String,
     numbers: u32,
 }
 
-/// What would become of one number.
+/// The dry-run result for one number.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct PlannedNumber {
-    /// National form.
+    /// The number in national format.
     number: String,
     /// `called`, `later`, `never` or `refused`.
     fate: String,
-    /// What it would see.
+    /// The caller ID that would be used.
     #[oai(skip_serializing_if_is_none)]
     caller_id: Option<String>,
-    /// Not before.
+    /// The earliest call time.
     #[oai(skip_serializing_if_is_none)]
     at: Option<String>,
-    /// The rule that decides.
+    /// The deciding rule.
     #[oai(skip_serializing_if_is_none)]
     rule: Option<String>,
-    /// The same in words.
+    /// A description of the rule.
     #[oai(skip_serializing_if_is_none)]
     because: Option<String>,
 }
@@ -320,33 +320,33 @@ impl From<Plan> for CampaignPlan {
     }
 }
 
-/// What came of a campaign so far.
+/// A campaign's results so far.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CampaignReport {
     campaign_id: String,
     name: String,
     state: String,
-    /// Its numbers by what they came to.
+    /// Numbers by outcome.
     numbers: CampaignCounts,
     calls: CallCounts,
-    /// Answered calls for each call, 0 to 1.
+    /// The answer rate, 0 to 1.
     answer_rate: f64,
-    /// How long answered calls took together, seconds.
+    /// Total talk time, in seconds.
     talk_s: u64,
-    /// How long one took on average, seconds.
+    /// Average talk time, in seconds.
     mean_talk_s: f64,
-    /// Hours in which somebody was called, oldest first.
+    /// The hours that had calls, oldest first.
     hours: Vec<ReportHour>,
 }
 
-/// Calls by what they came to.
+/// Calls by outcome.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct CallCounts {
-    /// All that were dialled and are over.
+    /// All dialled calls that have ended.
     all: u32,
-    /// Answered and confirmed by the key.
+    /// Answered and confirmed by key.
     confirmed: u32,
     /// Answered and not confirmed.
     answered: u32,
@@ -361,10 +361,10 @@ pub(super) struct CallCounts {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct ReportHour {
-    /// The hour's beginning.
+    /// The start of the hour.
     at: String,
     calls: u32,
-    /// Confirmed ones too.
+    /// Answered calls, including confirmed ones.
     answered: u32,
     confirmed: u32,
     talk_s: u64,

@@ -5,14 +5,14 @@ use yunling_app::conversations::timeline;
 
 use super::super::query::shown;
 
-/// What is under way.
+/// Current call activity.
 #[derive(Debug, Object)]
 pub(super) struct LiveConversations {
     /// Newest first.
     pub(super) conversations: Vec<LiveConversation>,
 }
 
-/// A conversation that is under way.
+/// An active conversation.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct LiveConversation {
@@ -23,13 +23,13 @@ pub(super) struct LiveConversation {
     /// The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
     #[oai(skip_serializing_if_is_none)]
     from: Option<String>,
-    /// Of a click the callee, else whoever is called.
+    /// The called number. For click-to-call, the callee.
     to: String,
     /// `queued` (for a line), `dialing`, `ringing` or `answered`.
     state: String,
     /// When its request was accepted.
     started_at: String,
-    /// The node that carries it.
+    /// The node that runs it.
     #[oai(skip_serializing_if_is_none)]
     node: Option<String>,
 }

@@ -29,8 +29,8 @@ const KEEP_ALIVE: Duration = Duration::from_secs(15);
 
 #[derive(ApiResponse)]
 enum Followed {
-    /// The `data` of each event `timeline` is one of the timeline's `events`. The last event is `end`; its
-    /// `detail` has the `reason`: `ended`, `token_expired` or `credential_revoked`.
+    /// The `data` of each `timeline` event is one of the timeline's `events`. The last event is `end`,
+    /// whose `detail` has a `reason`: `ended`, `token_expired` or `credential_revoked`.
     #[oai(status = 200)]
     Stream(EventStream<BoxStream<'static, TimelineEvent>>),
 }
@@ -56,7 +56,7 @@ impl TimelinesApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The conversation, one of its calls, or its request (`requestid`).
+        /// The ID of the conversation, one of its calls, or its request (`requestid`).
         #[oai(name = "conversationId")]
         conversation_id: Path<String>,
     ) -> Result<Json<ConversationTimeline>, Problem> {
@@ -78,7 +78,7 @@ impl TimelinesApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The most rows to give, 1 to 500.
+        /// The page size, 1 to 500.
         limit: Query<Option<u32>>,
     ) -> Result<Json<LiveConversations>, Problem> {
         let limit = page(limit.0, None)?.limit;
@@ -102,7 +102,7 @@ impl TimelinesApi {
         &self,
         caller: Caller<ReadCalls>,
         app: Data<&App>,
-        /// The conversation, one of its calls, or its request (`requestid`).
+        /// The ID of the conversation, one of its calls, or its request (`requestid`).
         #[oai(name = "conversationId")]
         conversation_id: Path<String>,
     ) -> Result<Followed, Problem> {

@@ -12,21 +12,21 @@ use super::super::deliveries::CallbackDelivery;
 use super::super::query::shown;
 use super::super::recordings::Recording;
 
-/// Everything of one conversation.
+/// A conversation's complete history.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct ConversationTimeline {
     conversation: TimelineHead,
-    /// What happened, in order of time.
+    /// The events, in chronological order.
     events: Vec<TimelineEvent>,
-    /// By their places in the conversation.
+    /// Sorted by position in the conversation.
     legs: Vec<TimelineLeg>,
     recordings: Vec<Recording>,
-    /// Its callbacks in the order in which they were caused, each with every attempt.
+    /// The callbacks in order of creation, each with all its attempts.
     deliveries: Vec<CallbackDelivery>,
 }
 
-/// What a timeline is of.
+/// A summary of the conversation.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct TimelineHead {
@@ -44,37 +44,37 @@ struct TimelineHead {
     /// The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
     #[oai(skip_serializing_if_is_none)]
     from: Option<String>,
-    /// Of a click the callee, else whoever is called.
+    /// The called number. For click-to-call, the callee.
     to: String,
-    /// The request's own text.
+    /// The request's user data.
     #[oai(skip_serializing_if_is_none)]
     user_data: Option<String>,
-    /// Once it is over: `answered` or `failed`.
+    /// `answered` or `failed`, once the conversation has ended.
     #[oai(skip_serializing_if_is_none)]
     result: Option<String>,
-    /// Why it failed.
+    /// The failure reason.
     #[oai(skip_serializing_if_is_none)]
     reason: Option<Bilingual>,
 }
 
-/// One thing that happened.
+/// A timeline event.
 #[derive(Debug, Object)]
 #[oai(rename = "ConversationTimelineEvent", rename_all = "camelCase")]
 pub(super) struct TimelineEvent {
-    /// Its number: the same in every answer, and no other's in this conversation. Order is by time.
+    /// A stable number, unique in the conversation. Events are sorted by time, not by this number.
     pub(super) seq: u32,
     at: String,
-    /// Since the first event.
+    /// Milliseconds since the first event.
     offset_ms: i64,
-    /// What: `accepted`, `gate_decided`, `dialling`, `ringing`, `answered`, `key_pressed`, …,
+    /// The event type: `accepted`, `gate_decided`, `dialling`, `ringing`, `answered`, `key_pressed`, …,
     /// `media_measured`, `callback_delivered`, `callback_failed`.
     pub(super) kind: String,
-    /// Whose leg it happened to: the `leg` of one of `legs`.
+    /// The event's leg, matching `leg` in `legs`.
     #[oai(skip_serializing_if_is_none)]
     leg: Option<u16>,
-    /// In words.
+    /// A readable description.
     title: Bilingual,
-    /// What else is known of it; depends on `kind`.
+    /// Event details, which depend on `kind`.
     detail: Any<Value>,
 }
 
@@ -82,7 +82,7 @@ pub(super) struct TimelineEvent {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct TimelineLeg {
-    /// Its place in the conversation, from 0.
+    /// The position in the conversation, from 0.
     leg: u16,
     call_id: String,
     /// `caller`, `callee` or `third_party`.
@@ -101,7 +101,7 @@ struct TimelineLeg {
     /// The caller ID shown; on an incoming leg, the caller's number.
     #[oai(skip_serializing_if_is_none)]
     line: Option<String>,
-    /// The one that it was last dialled on.
+    /// The last trunk used.
     #[oai(skip_serializing_if_is_none)]
     trunk: Option<String>,
     /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
@@ -114,7 +114,7 @@ struct TimelineLeg {
     answered_at: Option<String>,
     #[oai(skip_serializing_if_is_none)]
     ended_at: Option<String>,
-    /// Once it is over: `completed`, `no-answer`, `time-out` or `failed`.
+    /// `completed`, `no-answer`, `time-out` or `failed`, once the leg has ended.
     #[oai(skip_serializing_if_is_none)]
     outcome: Option<String>,
     /// Why it was not answered.
@@ -123,22 +123,22 @@ struct TimelineLeg {
     /// The final SIP status.
     #[oai(skip_serializing_if_is_none)]
     sip_code: Option<u16>,
-    /// What its media were like, once it is over and where any flowed.
+    /// Media quality, once the leg has ended and if it had media.
     #[oai(skip_serializing_if_is_none)]
     quality: Option<MediaQuality>,
 }
 
-/// What we received of a leg, as RFC 3550 measures it.
+/// Reception statistics for a leg (RFC 3550).
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct MediaQuality {
-    /// Packets that came.
+    /// Packets received.
     packets: u64,
-    /// The share that never came.
+    /// Packet loss, in percent.
     lost_percent: f64,
     /// Interarrival jitter.
     jitter_ms: f64,
-    /// What the peer says that it lost of ours, if it says so.
+    /// Packet loss reported by the peer, if available.
     #[oai(skip_serializing_if_is_none)]
     reported_lost_percent: Option<f64>,
     #[oai(skip_serializing_if_is_none)]
