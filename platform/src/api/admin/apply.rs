@@ -45,7 +45,7 @@ struct ApplyOptions {
 /// The changes made or, with `plan`, the changes that would be made.
 #[derive(Object)]
 struct ApplyAnswer {
-    /// For people.
+    /// The plan as readable text.
     text: String,
     /// Whether any field changed on both sides. Such fields keep their stored value.
     conflicts: bool,

@@ -34,7 +34,7 @@ struct CallDetailRecord {
     conversation_sid: String,
     /// An expiring link. Requires the `recordings:read` scope.
     recording_url: String,
-    /// Seconds.
+    /// The recording's duration, in seconds.
     recording_duration: String,
     user_data: String,
     /// The click-to-call hang-up reason, `0` to `5`.

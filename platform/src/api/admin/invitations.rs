@@ -30,7 +30,7 @@ struct NewInvitation {
     email: String,
     /// The user's role. It cannot exceed your own permissions.
     role: RoleName,
-    /// For people.
+    /// A display name.
     #[oai(validator(max_length = 128))]
     name: Option<String>,
 }

@@ -285,7 +285,7 @@ impl MediaApi {
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
-        /// What `contents` calls it.
+        /// The name used in `contents`.
         #[oai(name = "mediaName")]
         media_name: Path<String>,
     ) -> Result<MediaAnswer, Problem> {
@@ -309,7 +309,7 @@ impl MediaApi {
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
-        /// What `contents` calls it.
+        /// The name used in `contents`.
         #[oai(name = "mediaName")]
         media_name: Path<String>,
     ) -> Result<SoundAnswer, Problem> {
@@ -333,7 +333,7 @@ impl MediaApi {
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
-        /// What `contents` calls it.
+        /// The name used in `contents`.
         #[oai(name = "mediaName")]
         media_name: Path<String>,
     ) -> Result<OriginalAnswer, Problem> {
@@ -358,7 +358,7 @@ impl MediaApi {
         app: Data<&App>,
         /// The application.
         appid: Path<String>,
-        /// What `contents` calls it.
+        /// The name used in `contents`.
         #[oai(name = "mediaName")]
         media_name: Path<String>,
     ) -> Result<DeletedAnswer, Problem> {

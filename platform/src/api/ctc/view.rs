@@ -41,7 +41,7 @@ pub(super) struct ConversationRecord {
     recording_sid: String,
     /// A new link to the recording, once it is ready.
     recording_url: String,
-    /// Seconds.
+    /// The recording's duration, in seconds.
     recording_duration: String,
     /// The SoftVersion in the request path.
     api_version: String,

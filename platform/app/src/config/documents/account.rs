@@ -9,15 +9,15 @@ use crate::secrets::Plain;
 use std::path::PathBuf;
 
 document! {
-    /// A tenant. Only `sid` must be given; a token is minted where none is.
+    /// A tenant. Only `sid` is required. A token is generated if none is given.
     pub struct AccountDoc {
-        /// Its AccountSid.
+        /// The AccountSid.
         pub sid: Parsed<Sid>,
         /// Whether the account is there already and stays as it is: then only what stands below it here
         /// is applied.
         #[serde(skip_serializing)]
         pub existing: Option<bool>,
-        /// Its first AccountToken; stored hashed. A later change here does nothing.
+        /// The initial AccountToken, stored hashed. Later changes to this field are ignored.
         #[serde(skip_serializing)]
         pub token: Option<SecretField>,
         /// A file that holds the token.
@@ -26,18 +26,18 @@ document! {
         /// The environment variable that holds the token.
         #[serde(skip_serializing)]
         pub token_env: Option<String>,
-        /// For people.
+        /// A display name.
         pub name: Option<Parsed<Text<128>>>,
-        /// The zone of its stamps; absent: the node's.
+        /// The time zone of the account's timestamps. Default: the node's.
         pub zone: Option<Zone>,
-        /// Whether it may do anything; absent: active.
+        /// The account status. Default: active.
         pub status: Option<AccountStatus>,
-        /// The account of which it is a sub-account: that one's owners act in it too.
+        /// The parent account, whose owners can also act in this sub-account.
         pub parent: Option<Parsed<Sid>>,
-        /// Its limits; absent: none of its own.
+        /// The account's limits. Default: no account-level limits.
         pub limits: Option<Limits>,
-        /// How long its call records are kept, days, and what tells of their conversations; absent: for
-        /// ever. Recordings have a time of their own.
+        /// Retention of call records and conversation data, in days. Default: unlimited. Recordings
+        /// have their own retention period.
         pub cdr_keep_days: Option<Positive>,
         /// Console users.
         #[serde(default, skip_serializing)]
@@ -91,19 +91,19 @@ document! {
 }
 
 document! {
-    /// `limits:` of an account; what is absent is not limited by the account.
+    /// An account's limits. An omitted field sets no account-level limit.
     #[derive(Default)]
     pub struct Limits {
-        /// Calls at once.
+        /// Maximum concurrent calls.
         pub max_calls: Option<Positive>,
-        /// New calls a second.
+        /// Maximum new calls per second.
         pub max_cps: Option<Positive>,
-        /// Calls that may wait for a line; absent: the node's `calls.queue_max_len`.
+        /// Maximum calls waiting for a line. Default: the node's `calls.queue_max_len`.
         pub queue_max_len: Option<Positive>,
-        /// Calls that one callee gets at most on a day of its zone without asking for them: notices,
-        /// batches and campaigns together.
+        /// Maximum calls to one callee per day in the callee's time zone, across notifications, batches
+        /// and campaigns.
         pub calls_per_callee_a_day: Option<Positive>,
-        /// The same for a week, from Monday on.
+        /// The same limit per week, starting on Monday.
         pub calls_per_callee_a_week: Option<Positive>,
     }
 }

@@ -7,13 +7,13 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 document! {
-    /// Somebody who talks to callers.
+    /// A contact centre agent.
     pub struct AgentDoc {
-        /// `agentNo`: by which colleagues reach him, and he signs in.
+        /// The agent number (`agentNo`), used for sign-in and internal calls.
         pub number: Parsed<AgentNumber>,
-        /// For people.
+        /// A display name.
         pub name: Option<Parsed<Text<128>>>,
-        /// What he signs in with at the telephone bar (`pwd`); stored hashed.
+        /// The phone bar password (`pwd`), stored hashed.
         #[serde(skip_serializing)]
         pub password: Option<SecretField>,
         /// A file that holds the password.
@@ -22,14 +22,14 @@ document! {
         /// The environment variable that holds the password.
         #[serde(skip_serializing)]
         pub password_env: Option<String>,
-        /// The console's user who is this agent, and needs no other password.
+        /// The console user linked to this agent. That user needs no agent password.
         pub user: Option<Parsed<Email>>,
-        /// The applications that he works for; absent: all of the account's.
+        /// The applications that the agent works for. Default: all.
         pub applications: Option<Vec<Parsed<Sid>>>,
-        /// Where his calls ring where he does not say at the sign-in; absent: in the browser.
+        /// The phone to use if none is chosen at sign-in. Default: the browser.
         pub phone: Option<AgentPhone>,
-        /// The password of his SIP telephone, which registers as `number@account`; stored sealed. Absent:
-        /// he has none.
+        /// The password of the agent's SIP phone, which registers as `number@account`. Stored
+        /// encrypted. Omit it if the agent has no SIP phone.
         #[serde(skip_serializing)]
         pub sip_password: Option<SecretField>,
         /// A file that holds the SIP telephone's password.
@@ -38,20 +38,20 @@ document! {
         /// The environment variable that holds it.
         #[serde(skip_serializing)]
         pub sip_password_env: Option<String>,
-        /// His plain telephone, mobile or landline. Calls to it cost what any call does.
+        /// The agent's PSTN phone, mobile or landline. Calls to it are ordinary chargeable calls.
         pub pstn_number: Option<Parsed<LineNumber>>,
-        /// Whether he is reached on his plain telephone while he is signed off; absent: no.
+        /// Whether calls go to the agent's PSTN phone while the agent is signed off. Default: false.
         pub reached_off_duty: Option<bool>,
-        /// Whether his telephone answers by itself, after a tone; absent: it rings.
+        /// Whether the phone answers automatically after a tone. Default: false.
         pub auto_answer: Option<bool>,
-        /// The caller ID that callees see when he calls; absent: the application's first.
+        /// The caller ID for the agent's outbound calls. Default: the application's first.
         pub caller_id: Option<Parsed<LineNumber>>,
         /// A pool to choose the caller ID from. Takes precedence over `caller_id`.
         pub caller_id_pool: Option<Parsed<Name>>,
-        /// The queues whose calls he takes, each with the round in which he is asked: the second only
-        /// where nobody of the first is free.
+        /// The agent's queues, each with a tier. A higher tier is offered calls only when no agent in a
+        /// lower tier is free.
         pub queues: Option<BTreeMap<Parsed<Name>, Within<1, 10>>>,
-        /// What he knows, each with how well: 1 hardly, 10 best.
+        /// The agent's skills, each with a level from 1 (lowest) to 10 (highest).
         pub skills: Option<BTreeMap<Parsed<Name>, Within<1, 10>>>,
     }
 }

@@ -8,18 +8,18 @@ use yunling_assets::Level;
 use yunling_domain::NumberClass;
 
 document! {
-    /// One application of an account. Only `sid` must be given; a webhook secret is minted where none is.
+    /// An application. Only `sid` is required. A signing secret is generated if none is given.
     pub struct ApplicationDoc {
-        /// Its appid.
+        /// The appid.
         pub sid: Parsed<Sid>,
         /// Whether the application is there already and stays as it is: then only its media library here
         /// is applied.
         #[serde(skip_serializing)]
         pub existing: Option<bool>,
-        /// For people.
+        /// A display name.
         pub name: Option<Parsed<Text<128>>>,
-        /// What its callbacks are first signed with (Standard Webhooks); stored sealed. A later change
-        /// here does nothing: secrets are rotated, with two active meanwhile.
+        /// The initial callback signing secret (Standard Webhooks), stored encrypted. Later changes to
+        /// this field are ignored: rotate the secret instead, which keeps two active.
         #[serde(skip_serializing)]
         pub webhook_secret: Option<SecretField>,
         /// A file that holds the secret.
@@ -28,27 +28,29 @@ document! {
         /// The environment variable that holds the secret.
         #[serde(skip_serializing)]
         pub webhook_secret_env: Option<String>,
-        /// Where result callbacks of notices and captchas go; absent: there are none.
+        /// The result callback URL for notifications and verification codes. Default: no callbacks.
         pub notice_url: Option<Parsed<CallbackUrl>>,
-        /// Where status callbacks of click-to-call go by default.
+        /// The default status callback URL for click-to-call.
         pub status_url: Option<Parsed<CallbackUrl>>,
-        /// Where call records of click-to-call go by default.
+        /// The default CDR callback URL for click-to-call.
         pub cdr_url: Option<Parsed<CallbackUrl>>,
-        /// Whether failures get their own HTTP status instead of 200; absent: 200 always, as published.
+        /// Whether errors use their own HTTP status. Default: false, so the status is always 200, as
+        /// published.
         pub semantic_status: Option<bool>,
-        /// Whether result callbacks carry the sample's misprinted `answerime` too; absent: no.
+        /// Whether result callbacks also include `answerime`, the published sample's misspelling.
+        /// Default: false.
         pub answerime: Option<bool>,
-        /// Classes of numbers that it may call; absent: mobiles and landlines.
+        /// Allowed destination classes. Default: mobiles and landlines.
         pub destinations: Option<Vec<Parsed<DestinationClass>>>,
-        /// Origins of the web pages that may dial with browser tokens; absent: none.
+        /// Web origins allowed to dial with browser tokens. Default: none.
         pub origins: Option<Vec<Parsed<WebOrigin>>>,
-        /// Where it is told that a recording can be had; absent: there are no such callbacks.
+        /// The callback URL notified when a recording is ready. Default: no callbacks.
         pub recording_url: Option<Parsed<CallbackUrl>>,
-        /// How long recordings are kept, days; absent: as the node says.
+        /// Recording retention, in days. Default: the node's setting.
         pub recording_keep_days: Option<Positive>,
-        /// How long a recording's link holds, seconds; absent: as the node says.
+        /// The lifetime of a recording link, in seconds. Default: the node's setting.
         pub recording_link_s: Option<Positive>,
-        /// Asked where to send a call to an inbound number that has no `to`.
+        /// The URL that routes calls to inbound numbers without a `to`.
         pub inbound_url: Option<Parsed<CallbackUrl>>,
         /// Receives agents' status and call events. Default: none are sent.
         pub agent_url: Option<Parsed<CallbackUrl>>,
@@ -74,27 +76,27 @@ impl ApplicationDoc {
 document! {
     /// A file of the media library, as a document names it.
     pub struct MediaFile {
-        /// What `contents` calls it.
+        /// The name used in `contents`.
         pub name: Parsed<MediaName>,
         /// An audio file: WAV, MP3, AAC (M4A), Ogg Vorbis or FLAC.
         pub file: Option<PathBuf>,
         /// In its place the SHA-256 of a file that is there already, as resources show it.
         pub sha256: Option<String>,
-        /// Whether it is brought to the usual loudness; absent: it is.
+        /// Whether to normalise loudness. Default: true.
         pub normalise: Option<bool>,
     }
 }
 
 document! {
-    /// A recording of a media library. Its sound lies apart, under the hash of its file.
+    /// An audio file in a media library. The audio is stored separately, under its hash.
     #[derive(PartialEq, Eq)]
     pub struct MediaDoc {
-        /// What `contents` calls it.
+        /// The name used in `contents`.
         pub name: Parsed<MediaName>,
-        /// SHA-256 of the file, 64 hex digits: one that the account has already. Others are uploaded, or
-        /// come with `yunling apply`.
+        /// The SHA-256 (64 hex digits) of a file that the account already has. Add new files by upload
+        /// or with `yunling apply`.
         pub sha256: String,
-        /// Whether it is brought to the usual loudness; absent: it is.
+        /// Whether to normalise loudness. Default: true.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         pub normalise: Option<bool>,
     }

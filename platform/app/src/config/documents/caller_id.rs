@@ -7,20 +7,20 @@ use std::str::FromStr;
 use yunling_domain::{Number, NumberClass};
 
 document! {
-    /// A line number that an account may show.
+    /// A caller ID that an account can use.
     pub struct CallerIdDoc {
-        /// The number (docs/spec/RESOLUTIONS.md, "Numbers").
+        /// The phone number (see "Numbers" in docs/spec/RESOLUTIONS.md).
         pub number: Parsed<LineNumber>,
-        /// The trunks that carry it, in order: failover follows it.
+        /// The trunks that carry this caller ID, in failover order.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         pub trunks: Vec<Parsed<Name>>,
         /// Short for a list of one.
         #[serde(skip_serializing)]
         pub trunk: Option<Parsed<Name>>,
-        /// The applications that may show it; absent: all of the account's.
+        /// The applications allowed to use it. Default: all.
         pub applications: Option<Vec<Parsed<Sid>>>,
-        /// Its place among the account's lines, from 0: the first that an application may show is its
-        /// default `from`. Absent: the last, and in an account's own file its place there.
+        /// Its priority among the account's caller IDs, from 0. An application's first allowed caller
+        /// ID is its default `from`. Default: last, or its position in the account's own file.
         pub position: Option<u32>,
     }
 }

@@ -5,33 +5,34 @@ use crate::config::yaml::{FieldPath, Parsed, Text};
 use yunling_domain::campaign::{Lines, RestRule};
 
 document! {
-    /// Caller IDs that are shown by one rule. Campaigns name a pool in place of a list.
+    /// A group of caller IDs with a selection rule. Campaigns can use a pool instead of a list.
     pub struct CallerIdPoolDoc {
-        /// Its name.
+        /// The name.
         pub name: Parsed<Name>,
-        /// For people.
+        /// A display name.
         pub title: Option<Parsed<Text<128>>>,
-        /// Caller IDs of the account, in order.
+        /// The account's caller IDs in this pool, in order.
         pub numbers: Vec<Parsed<LineNumber>>,
-        /// Whether they go in turns, so that each is shown equally often; absent: the first that may be.
+        /// Whether to use the caller IDs in turn. Default: false, which uses the first eligible one.
         pub rotate: Option<bool>,
-        /// Whether a callee sees the one that called last time; absent: no.
+        /// Whether to reuse the caller ID that last called the callee. Default: false.
         pub sticky: Option<bool>,
-        /// Whether a callee sees one of the own area, where there is one; absent: no.
+        /// Whether to prefer a caller ID from the callee's area. Default: false.
         pub local_presence: Option<bool>,
-        /// When one is left alone for a while, for hardly anybody answers it; absent: never.
+        /// When to suspend a caller ID with a low answer rate. Default: never.
         pub rest: Option<RestDoc>,
     }
 }
 
 document! {
-    /// A caller ID rests when fewer than `below_percent` of its last `over_calls` calls were answered.
+    /// Suspends a caller ID when fewer than `below_percent` of its last `over_calls` calls were
+    /// answered.
     pub struct RestDoc {
-        /// Percent.
+        /// A percentage.
         pub below_percent: Within<1, 100>,
-        /// With fewer calls it is not judged.
+        /// The number of calls required before the rate is evaluated.
         pub over_calls: Within<1, 1_000_000>,
-        /// So long, minutes; then it is judged anew.
+        /// The suspension time in minutes, after which the rate is evaluated again.
         pub rest_min: Within<1, 525_600>,
     }
 }

@@ -4,16 +4,16 @@ use super::{AgentNumber, LineNumber, Name, ResourceKind};
 use crate::config::yaml::{FieldPath, Parsed};
 
 document! {
-    /// Where a call goes: exactly one of these.
+    /// A call destination. Set exactly one field.
     #[derive(Default, PartialEq, Eq)]
     pub struct DestinationDoc {
-        /// To a queue, for its agents.
+        /// Route to a queue.
         pub queue: Option<Parsed<Name>>,
-        /// Through a flow.
+        /// Route to a flow.
         pub flow: Option<Parsed<Name>>,
-        /// To one agent, wherever he is reached.
+        /// Route to an agent's current phone.
         pub agent: Option<Parsed<AgentNumber>>,
-        /// To a telephone outside.
+        /// Route to an external number.
         pub number: Option<Parsed<LineNumber>>,
     }
 }

@@ -7,13 +7,13 @@ use crate::config::yaml::{FieldPath, Parsed, Text};
 use std::collections::BTreeMap;
 
 document! {
-    /// What a caller goes through before somebody talks to him (IVR): steps that lead to one another.
+    /// An IVR flow: linked steps that handle a call before it reaches an agent.
     pub struct FlowDoc {
-        /// Its name.
+        /// The name.
         pub name: Parsed<Name>,
-        /// For people.
+        /// A display name.
         pub title: Option<Parsed<Text<128>>>,
-        /// In whose media library its recordings lie; needed where it names one.
+        /// The application whose media library has the audio files. Required if the flow plays any.
         pub application: Option<Parsed<Sid>>,
         /// The first step.
         pub start: Parsed<Name>,
@@ -23,26 +23,26 @@ document! {
 }
 
 document! {
-    /// A step: exactly one of these.
+    /// A step. Set exactly one field.
     #[derive(Default)]
     pub struct StepDoc {
-        /// Says something.
+        /// Plays a message.
         pub play: Option<PlayStep>,
-        /// Lets the caller choose by a key.
+        /// Lets the caller choose an option by key.
         pub menu: Option<MenuStep>,
-        /// Takes digits of the caller: a customer's number, a postal code.
+        /// Collects digits, such as a customer number or postal code.
         pub collect: Option<CollectStep>,
-        /// Parts business hours from the rest.
+        /// Branches on business hours.
         pub hours: Option<HoursStep>,
-        /// Parts calls by what is known of them.
+        /// Branches on a call variable.
         pub choose: Option<ChooseStep>,
-        /// Asks the customer's own program.
+        /// Sends an HTTP request to your backend.
         pub ask: Option<AskStep>,
-        /// Lets the caller wait for an agent.
+        /// Puts the caller in a queue.
         pub queue: Option<QueueStep>,
-        /// Passes the call on.
+        /// Transfers the call.
         pub transfer: Option<TransferStep>,
-        /// Takes a message.
+        /// Records a voicemail.
         pub voicemail: Option<VoicemailStep>,
         /// Ends the call.
         pub hang_up: Option<HangUpStep>,
@@ -50,133 +50,133 @@ document! {
 }
 
 document! {
-    /// Says something.
+    /// Plays a message.
     pub struct PlayStep {
-        /// What is said.
+        /// The message to play.
         pub say: Vec<SayDoc>,
-        /// The step after it.
+        /// The next step.
         pub next: Parsed<Name>,
     }
 }
 
 document! {
-    /// Lets the caller choose by a key. Keys are heard while it speaks.
+    /// Lets the caller choose an option by key. Keys are accepted during the prompt.
     pub struct MenuStep {
-        /// What is said.
+        /// The message to play.
         pub say: Vec<SayDoc>,
         /// The step for each key: `0` to `9`, `*` or `#`.
         pub keys: BTreeMap<Parsed<PressedKey>, Parsed<Name>>,
-        /// How long a key is waited for after it has spoken, seconds; absent: 5.
+        /// Seconds to wait for a key after the prompt. Default: 5.
         pub wait_s: Option<Within<1, 60>>,
-        /// How often it is said, where no key or a wrong one comes; absent: 2.
+        /// How many times to play the prompt if no valid key is pressed. Default: 2.
         pub times: Option<Within<1, 10>>,
-        /// What is said after a key that leads nowhere.
+        /// The message played after an invalid key.
         pub wrong_key: Option<Vec<SayDoc>>,
-        /// The step for whoever has chosen nothing.
+        /// The next step if no option is chosen.
         pub otherwise: Parsed<Name>,
     }
 }
 
 document! {
-    /// Takes digits of the caller.
+    /// Collects digits from the caller.
     pub struct CollectStep {
-        /// What is said.
+        /// The message to play.
         pub say: Vec<SayDoc>,
-        /// Under which name they are known from then on, here and to the customer's programs.
+        /// The variable that stores the digits, for later steps and your backend.
         pub keep_as: Parsed<Name>,
-        /// The fewest digits; absent: 1.
+        /// Minimum number of digits. Default: 1.
         pub min_digits: Option<Within<1, 32>>,
-        /// The most digits, after which it waits for no more; absent: 32.
+        /// Maximum number of digits, at which collection ends. Default: 32.
         pub max_digits: Option<Within<1, 32>>,
-        /// The key that ends them; absent: `#`.
+        /// The key that ends input. Default: `#`.
         pub end_key: Option<Parsed<PressedKey>>,
-        /// How long the next digit is waited for, seconds; absent: 5.
+        /// Seconds to wait for the next digit. Default: 5.
         pub wait_s: Option<Within<1, 60>>,
-        /// How often it is asked; absent: 2.
+        /// How many times to prompt. Default: 2.
         pub times: Option<Within<1, 10>>,
-        /// The step after it.
+        /// The next step.
         pub next: Parsed<Name>,
-        /// The step for whoever has given too few.
+        /// The next step if too few digits are entered.
         pub otherwise: Parsed<Name>,
     }
 }
 
 document! {
-    /// Parts business hours from the rest.
+    /// Branches on business hours.
     pub struct HoursStep {
         /// The schedule.
         pub schedule: Parsed<Name>,
-        /// The step within its hours.
+        /// The next step during business hours.
         pub open: Parsed<Name>,
-        /// The step outside of them.
+        /// The next step outside business hours.
         pub closed: Parsed<Name>,
-        /// The step on special days without hours; absent: as `closed`.
+        /// The next step on special days without hours. Default: the same as `closed`.
         pub holiday: Option<Parsed<Name>>,
     }
 }
 
 document! {
-    /// Parts calls by what is known of them.
+    /// Branches on a call variable.
     pub struct ChooseStep {
-        /// What is looked at: `caller`, `called`, or what a step has kept.
+        /// The value to test: `caller`, `called` or a variable stored by a step.
         pub by: Parsed<Name>,
-        /// The step for each value; one that ends in `*` holds for all that begin so. The longest that
-        /// fits counts.
+        /// The next step for each value. A value ending in `*` matches by prefix. The longest match
+        /// wins.
         pub cases: BTreeMap<String, Parsed<Name>>,
-        /// The step for all others.
+        /// The next step if nothing matches.
         pub otherwise: Parsed<Name>,
     }
 }
 
 document! {
-    /// Asks the customer's own program: a signed POST of what is known of the call. It answers
+    /// Sends the call's variables to your backend in a signed POST. The expected response is
     /// `{"next": "step", "keep": {"name": "text"}}`.
     pub struct AskStep {
-        /// Where.
+        /// The request URL.
         pub url: Parsed<CallbackUrl>,
-        /// How long the answer is waited for, seconds; absent: 5.
+        /// The response timeout, in seconds. Default: 5.
         pub wait_s: Option<Within<1, 15>>,
-        /// The steps that it may name; the first is taken where it names none.
+        /// The steps that the response may choose. The first is the default.
         pub next: Vec<Parsed<Name>>,
-        /// The step where it does not answer, or names another.
+        /// The next step if there is no response, or it names an unlisted step.
         pub otherwise: Parsed<Name>,
     }
 }
 
 document! {
-    /// Lets the caller wait for an agent.
+    /// Puts the caller in a queue.
     pub struct QueueStep {
         /// The queue.
         pub queue: Parsed<Name>,
-        /// Before others in the queue: the higher number first; absent: 5.
+        /// The call's priority in the queue; higher goes first. Default: 5.
         pub priority: Option<Within<1, 10>>,
-        /// What the agent has to know besides what the queue asks for, each with how well at least.
+        /// Required skills and minimum levels, in addition to the queue's.
         pub skills: Option<BTreeMap<Parsed<Name>, Within<1, 10>>>,
-        /// The step where the queue gives the caller up, instead of where the queue would send him.
+        /// The next step on queue overflow. Overrides the queue's own destinations.
         pub otherwise: Option<Parsed<Name>>,
     }
 }
 
 document! {
-    /// Passes the call on.
+    /// Transfers the call.
     pub struct TransferStep {
-        /// Where it goes.
+        /// The destination.
         pub to: DestinationDoc,
-        /// How long it rings there, seconds; absent: 30.
+        /// The ring timeout, in seconds. Default: 30.
         pub ring_s: Option<Within<5, 120>>,
-        /// The step where nobody answers; absent: the call ends.
+        /// The next step if there is no answer. Default: hang up.
         pub otherwise: Option<Parsed<Name>>,
     }
 }
 
 document! {
-    /// Takes a message after a tone. It is kept and told as a recording.
+    /// Records a voicemail after a tone. It is stored and reported as a recording.
     pub struct VoicemailStep {
-        /// What is said before the tone.
+        /// The message played before the tone.
         pub say: Vec<SayDoc>,
-        /// The longest message, seconds; absent: 120.
+        /// Maximum message length, in seconds. Default: 120.
         pub max_s: Option<Within<5, 600>>,
-        /// The step after it; absent: the call ends.
+        /// The next step. Default: hang up.
         pub next: Option<Parsed<Name>>,
     }
 }
@@ -184,7 +184,7 @@ document! {
 document! {
     /// Ends the call.
     pub struct HangUpStep {
-        /// What is said before; absent: nothing.
+        /// The message played first. Default: none.
         pub say: Option<Vec<SayDoc>>,
     }
 }

@@ -4,17 +4,18 @@ use super::{DestinationDoc, Document, LineNumber, Name, ResourceKind, Sid};
 use crate::config::yaml::{FieldPath, Parsed, Text};
 
 document! {
-    /// A number under which an account can be called (a DID).
+    /// An inbound number (DID) of an account.
     pub struct InboundNumberDoc {
-        /// The number, as carriers may write it; calls find it in any spelling.
+        /// The phone number. Inbound calls match it in any format.
         pub number: Parsed<LineNumber>,
-        /// The trunks over which calls to it come; absent: any.
+        /// The trunks that deliver its calls. Default: any.
         pub trunks: Option<Vec<Parsed<Name>>>,
-        /// For people: `Hotline`.
+        /// A display name, such as `Hotline`.
         pub name: Option<Parsed<Text<128>>>,
-        /// Whose callbacks tell of its calls, and whose call records they are.
+        /// The application that receives its callbacks and owns its call records.
         pub application: Parsed<Sid>,
-        /// Where its calls go; absent: the application's back end is told and steers them.
+        /// The destination of its calls. Default: the application's backend is notified and routes
+        /// them.
         pub to: Option<DestinationDoc>,
         /// A pool to choose the caller ID of outgoing legs from. Default: show this number.
         pub caller_id_pool: Option<Parsed<Name>>,

@@ -5,61 +5,60 @@ use crate::config::yaml::{FieldPath, Parsed, Text};
 use std::collections::BTreeMap;
 
 document! {
-    /// Where callers wait for an agent. Who takes its calls stands with the agents.
+    /// A queue where callers wait for an agent. Membership is set on each agent.
     pub struct QueueDoc {
-        /// Its name.
+        /// The name.
         pub name: Parsed<Name>,
-        /// For people.
+        /// A display name.
         pub title: Option<Parsed<Text<128>>>,
-        /// In whose media library its recordings lie; needed where it names one.
+        /// The application whose media library has the audio files. Required if the flow plays any.
         pub application: Option<Parsed<Sid>>,
-        /// Whom it asks first among those who are free; absent: who has been idle for longest.
+        /// The routing strategy among free agents. Default: longest idle.
         pub strategy: Option<QueueStrategy>,
-        /// Where an agent takes calls of several queues: those of the higher number first; absent: 5.
+        /// The queue's priority for agents in several queues; higher goes first. Default: 5.
         pub priority: Option<Within<1, 10>>,
-        /// What an agent has to know, each with how well at least.
+        /// Required skills and minimum levels.
         pub skills: Option<BTreeMap<Parsed<Name>, Within<1, 10>>>,
-        /// After how long any agent of the queue will do, whatever he knows, seconds; absent: never.
+        /// Seconds of waiting after which skill requirements are dropped. Default: never.
         pub any_skill_after_s: Option<Within<0, 86_400>>,
-        /// Whoever talked to an agent so many days ago or less gets the same one, if he is free; absent:
-        /// whoever is free.
+        /// Routes a caller to the agent they spoke to within this many days, if that agent is free.
+        /// Default: any free agent.
         pub same_agent_days: Option<Within<1, 365>>,
-        /// How long an agent's telephone rings before the next one is asked, seconds; absent: 20.
+        /// Seconds to ring an agent before trying the next. Default: 20.
         pub ring_s: Option<Within<5, 120>>,
-        /// After so many calls that an agent did not answer he is paused; absent: 1.
+        /// The number of missed calls after which an agent is paused. Default: 1.
         pub pause_after_missed: Option<Within<1, 100>>,
-        /// What callers hear first, before they wait.
+        /// The greeting played before the wait.
         pub welcome: Option<Vec<SayDoc>>,
-        /// What they hear while they wait: a recording, over and over; absent: a ringing tone.
+        /// The hold music, played in a loop. Default: a ringback tone.
         pub music: Option<Parsed<MediaName>>,
-        /// What is said in between.
+        /// Announcements played during the wait.
         pub announcements: Option<Vec<AnnouncementDoc>>,
-        /// What the agent hears before he is connected, so that he knows what for.
+        /// The message played to the agent before the call is connected.
         pub agent_hears: Option<Vec<SayDoc>>,
-        /// Callers who wait at once; one more goes to `when_full`. Absent: no limit.
+        /// Maximum waiting callers. Further callers go to `when_full`. Default: no limit.
         pub max_waiting: Option<Within<1, 100_000>>,
-        /// Where callers go whom it cannot take; absent: they are told and hung up on.
+        /// The destination when the queue is full. Default: play a message and hang up.
         pub when_full: Option<DestinationDoc>,
-        /// How long somebody waits at most, seconds; then he goes to `when_late`. Absent: no limit.
+        /// Maximum wait in seconds, after which the caller goes to `when_late`. Default: no limit.
         pub max_wait_s: Option<Within<1, 86_400>>,
-        /// Where callers go who have waited too long; absent: they are told and hung up on.
+        /// The destination after the maximum wait. Default: play a message and hang up.
         pub when_late: Option<DestinationDoc>,
-        /// Where callers go while no agent of the queue is on duty; absent: they wait.
+        /// The destination when no agent is on duty. Default: keep waiting.
         pub when_nobody: Option<DestinationDoc>,
-        /// When it takes calls; absent: always.
+        /// The schedule during which the queue is open. Default: always open.
         pub schedule: Option<Parsed<Name>>,
-        /// Where callers go outside of the schedule; absent: they are told and hung up on.
+        /// The destination outside the schedule. Default: play a message and hang up.
         pub when_closed: Option<DestinationDoc>,
-        /// Offers to call back instead of waiting on; absent: no offer.
+        /// Offers waiting callers a call-back. Default: no offer.
         pub call_back: Option<CallBackDoc>,
-        /// What it is measured by; absent: 80 % within 20 s.
+        /// The service-level target. Default: 80% within 20 seconds.
         pub service_level: Option<ServiceLevelDoc>,
-        /// How long an agent has for the rest of the work after a call before the next one comes,
-        /// seconds; absent: 0.
+        /// Wrap-up time after each call, in seconds. Default: 0.
         pub wrap_up_s: Option<Within<0, 3_600>>,
-        /// What an agent can say of how a call went; absent: he is not asked.
+        /// The dispositions that agents can assign to a call. Default: none.
         pub dispositions: Option<Vec<Parsed<Text<64>>>>,
-        /// Whether calls are recorded; absent: yes.
+        /// Whether to record calls. Default: true.
         pub record: Option<bool>,
     }
 }
@@ -81,36 +80,36 @@ document! {
 }
 
 document! {
-    /// Something that waiting callers are told. `{position}` is their place, `{wait_min}` how long it
-    /// will take by what it took lately.
+    /// An announcement for waiting callers. `{position}` is their position, and `{wait_min}` is the
+    /// wait in minutes, estimated from recent calls.
     pub struct AnnouncementDoc {
-        /// What is said.
+        /// The message to play.
         pub say: Vec<SayDoc>,
-        /// For the first time after so many seconds; absent: 30.
+        /// Seconds before the first announcement. Default: 30.
         pub after_s: Option<Within<0, 3_600>>,
-        /// Again after so many seconds each; absent: once.
+        /// The repeat interval, in seconds. Default: play once.
         pub every_s: Option<Within<10, 3_600>>,
     }
 }
 
 document! {
-    /// An offer to call back: the caller keeps his place and may hang up.
+    /// A call-back offer. The caller can hang up and keep their position.
     pub struct CallBackDoc {
-        /// After how long it is made, seconds.
+        /// Seconds of waiting before the offer.
         pub after_s: Within<0, 3_600>,
-        /// The offer; it names the key.
+        /// The offer message. It should name the key.
         pub say: Vec<SayDoc>,
-        /// The key that takes it: `0` to `9`, `*` or `#`.
+        /// The key that accepts the offer: `0` to `9`, `*` or `#`.
         pub key: Parsed<PressedKey>,
     }
 }
 
 document! {
-    /// So many percent of the callers are to be answered within so many seconds.
+    /// The target percentage of calls to answer within a given time.
     pub struct ServiceLevelDoc {
-        /// Percent.
+        /// A percentage.
         pub percent: Within<1, 100>,
-        /// Seconds.
+        /// The time in seconds.
         pub within_s: Within<1, 3_600>,
     }
 }

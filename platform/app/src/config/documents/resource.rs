@@ -27,7 +27,7 @@ pub enum ResourceKind {
     Schedule,
     /// Where callers wait for agents.
     Queue,
-    /// Somebody who talks to callers.
+    /// A contact centre agent.
     Agent,
     /// What callers go through first.
     Flow,

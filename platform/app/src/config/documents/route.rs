@@ -5,13 +5,12 @@ use crate::config::yaml::{FieldPath, Parsed};
 use yunling_domain::numbers::Prefix;
 
 document! {
-    /// Which trunks carry calls to the numbers that begin with a prefix; the platform's own.
+    /// A platform-wide route, which selects trunks by number prefix.
     pub struct RouteDoc {
-        /// The beginning of the numbers: `+86139`, `0086139` and `139` are the same; its name among the
-        /// routes.
+        /// The number prefix, which also identifies the route. `+86139`, `0086139` and `139` are
+        /// equivalent.
         pub prefix: Parsed<Prefix>,
-        /// The trunks, in the order in which they are tried; of them a call takes those that carry its
-        /// caller ID.
+        /// The trunks in failover order. A call uses only those that carry its caller ID.
         pub trunks: Vec<Parsed<Name>>,
     }
 }

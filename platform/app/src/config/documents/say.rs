@@ -5,15 +5,15 @@ use yunling_domain::campaign::{CampaignContents, ContentTemplate, FillError};
 use yunling_domain::contents::MAX_CONTENTS;
 
 document! {
-    /// One item of what a caller hears, as in the `contents` of a notice.
+    /// One item of a message, as in a notification's `contents`.
     #[derive(PartialEq, Eq)]
     pub struct SayDoc {
         /// `voice`, `time`, `money`, `number` or `digits`.
         pub r#type: String,
-        /// What is said; of a `voice` the file in the application's media library. `{name}` stands for
-        /// what is known of the call under that name.
+        /// The value to speak, or for `voice` an audio file in the application's media library.
+        /// `{name}` is replaced by that call variable.
         pub content: String,
-        /// `zh` or `en`; absent: `zh`.
+        /// `zh` or `en`. Default: `zh`.
         pub lang: Option<Parsed<Lang>>,
     }
 }

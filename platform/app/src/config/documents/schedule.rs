@@ -6,17 +6,17 @@ use chrono::NaiveDate;
 use yunling_domain::campaign::TimeOfDay;
 
 document! {
-    /// When somebody is there: business hours, holidays, and working days that make up for them.
+    /// Business hours, holidays and make-up workdays.
     pub struct ScheduleDoc {
-        /// Its name.
+        /// The name.
         pub name: Parsed<Name>,
-        /// For people.
+        /// A display name.
         pub title: Option<Parsed<Text<128>>>,
-        /// The zone of its hours and dates; absent: the account's.
+        /// The time zone of the hours and dates. Default: the account's.
         pub zone: Option<Zone>,
-        /// The usual week. A day without hours is closed.
+        /// Weekly hours. A day without hours is closed.
         pub hours: Vec<OpenHours>,
-        /// Dates on which the usual week does not hold. Of two that hold a date the first one counts.
+        /// Dates that override the weekly hours. The first matching entry applies.
         pub special_days: Option<Vec<SpecialDays>>,
         /// Follows the operator's national calendar: closed on its holidays, and open with Monday's
         /// hours on its make-up workdays. `special_days` take precedence.
@@ -25,33 +25,33 @@ document! {
 }
 
 document! {
-    /// Hours of some days of the week.
+    /// A time range on given days of the week.
     pub struct OpenHours {
-        /// The days; absent: every day.
+        /// The days of the week. Default: every day.
         pub days: Option<Vec<Weekday>>,
         /// `HH:MM`
         pub from: Parsed<TimeOfDay>,
-        /// `HH:MM`, later than `from`, up to `24:00`: a night shift is two rows.
+        /// `HH:MM`, later than `from`, up to `24:00`. Use two entries for an overnight range.
         pub to: Parsed<TimeOfDay>,
     }
 }
 
 document! {
-    /// One date or several in a row.
+    /// A date or date range.
     pub struct SpecialDays {
         /// The first date, `YYYY-MM-DD`.
         pub from: Parsed<NaiveDate>,
-        /// The last date; absent: the same.
+        /// The last date. Default: the first date.
         pub to: Option<Parsed<NaiveDate>>,
-        /// For people: `Spring Festival`.
+        /// A display name, such as `Spring Festival`.
         pub title: Option<Parsed<Text<128>>>,
-        /// The hours on these dates; absent: closed, a holiday.
+        /// The hours on these dates. Default: closed.
         pub hours: Option<Vec<Hours>>,
     }
 }
 
 document! {
-    /// Hours of a date.
+    /// A time range within a day.
     pub struct Hours {
         /// `HH:MM`
         pub from: Parsed<TimeOfDay>,

@@ -22,16 +22,16 @@ pub enum SessionTimerDoc {
 }
 
 document! {
-    /// What is offered.
+    /// The session timer values to offer.
     #[derive(Copy, PartialEq, Eq)]
     pub struct SessionIntervals {
-        /// How long a call may go without a refresh, seconds.
+        /// The session interval, in seconds.
         #[serde(default = "usual_s")]
         pub interval_s: u32,
-        /// The shortest interval that the peer may ask of us, seconds.
+        /// The minimum session interval accepted from the peer, in seconds.
         #[serde(default = "least_s")]
         pub min_s: u32,
-        /// Who refreshes; absent: as the peer likes.
+        /// The side that refreshes the session. Default: the peer chooses.
         pub refresher: Option<RefresherName>,
     }
 }

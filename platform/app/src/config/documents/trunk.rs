@@ -9,26 +9,26 @@ use std::path::PathBuf;
 use yunling_domain::NumberFormat;
 
 document! {
-    /// A carrier peer. Only `name` and `uri` must be given.
+    /// A SIP trunk to a carrier. Only `name` and `uri` are required.
     pub struct TrunkDoc {
-        /// Its name, by which caller IDs refer to it.
+        /// The name that caller IDs refer to.
         pub name: Parsed<Name>,
-        /// Where it is.
+        /// The carrier's SIP URI.
         pub uri: Parsed<TrunkUri>,
-        /// Calls at once; absent: no limit.
+        /// Maximum concurrent calls. Default: no limit.
         pub max_calls: Option<Positive>,
-        /// New calls a second; absent: no limit.
+        /// Maximum new calls per second. Default: no limit.
         pub max_cps: Option<Positive>,
-        /// How it wants numbers; absent: plain national.
+        /// The number format that the carrier expects. Default: national.
         pub number_format: Option<NumberFormat>,
         /// The form of the caller ID, with the values of `number_format`. Default: `e164` if
         /// `number_format` is, otherwise `national`.
         pub caller_format: Option<NumberFormat>,
-        /// The area code (`010`) outside of which mobiles are dialled with a 0 in front.
+        /// The trunk's area code, such as `010`. Mobiles from other areas are dialled with a leading 0.
         pub home_area: Option<Parsed<AreaCode>>,
-        /// The digest user that answers its challenges.
+        /// The digest authentication username.
         pub username: Option<Parsed<Text<128>>>,
-        /// The digest password; stored sealed.
+        /// The digest authentication password, stored encrypted.
         #[serde(skip_serializing)]
         pub password: Option<SecretField>,
         /// A file that holds the password.
@@ -37,16 +37,15 @@ document! {
         /// The environment variable that holds the password.
         #[serde(skip_serializing)]
         pub password_env: Option<String>,
-        /// Whether we register with it; absent: no.
+        /// Whether to register with the carrier. Default: false.
         pub register: Option<bool>,
-        /// How long a registration shall hold, seconds; absent: an hour. The registrar may say otherwise.
+        /// The requested registration expiry, in seconds. The registrar can override it. Default: 3600.
         pub register_expires_s: Option<Within<60, 86_400>>,
-        /// The user part of the address that is registered; absent: `username`.
+        /// The user part of the registered address. Default: `username`.
         pub register_user: Option<Parsed<RegisterUser>>,
-        /// How often it is asked for a sign of life by OPTIONS, seconds, 0 for never; absent: 30.
+        /// The OPTIONS interval, in seconds; 0 disables it. Default: 30.
         pub probe_s: Option<Within<0, 3_600>>,
-        /// Whose certificates are believed; only for `transport=tls`. Absent: those that the system
-        /// trusts.
+        /// Trusted certificates, for `transport=tls` only. Default: the system trust store.
         pub tls: Option<TlsDoc>,
         /// The SIP domain in the Request-URI, To and the registration, as IMS lines need it. It is
         /// never resolved: messages go to `uri`.
@@ -63,17 +62,18 @@ document! {
         pub relatch: Option<bool>,
         /// SRTP with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off.
         pub srtp: Option<SrtpName>,
-        /// Session timers (RFC 4028); absent: half an hour, refreshed as the peer likes.
+        /// Session timers (RFC 4028). Default: 30 minutes, and the peer chooses the refresher.
         pub session_timer: Option<SessionTimerDoc>,
-        /// Whether provisional responses are acknowledged (RFC 3262); absent: where the peer asks for it.
+        /// Whether to use reliable provisional responses (RFC 3262). Default: when the peer requests
+        /// them.
         pub reliable: Option<ReliableName>,
-        /// The header that carries the caller's number besides From; absent: P-Asserted-Identity.
+        /// The header that carries the caller ID in addition to From. Default: P-Asserted-Identity.
         pub identity: Option<IdentityName>,
-        /// Codecs to offer, best first; absent: pcma, pcmu.
+        /// Codecs to offer, in order of preference. Default: pcma, pcmu.
         pub codecs: Option<Vec<CodecName>>,
         /// Further addresses or CIDR ranges that may send inbound calls, besides `uri`.
         pub accept_from: Option<Vec<Parsed<Cidr>>>,
-        /// Whether calls may take it; absent: yes.
+        /// Whether calls can use the trunk. Default: true.
         pub enabled: Option<bool>,
     }
 }

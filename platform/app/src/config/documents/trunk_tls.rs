@@ -13,10 +13,10 @@ const BEGIN: &str = "-----BEGIN CERTIFICATE-----";
 const END: &str = "-----END CERTIFICATE-----";
 
 document! {
-    /// What is believed instead of the system's authorities: `ca…` or `fingerprint`, not both.
+    /// Certificates to trust instead of the system trust store. Set either `ca…` or `fingerprint`.
     #[derive(Default, PartialEq, Eq)]
     pub struct TlsDoc {
-        /// Certificates of authorities, PEM.
+        /// CA certificates in PEM format.
         pub ca: Option<Parsed<Authorities>>,
         /// A file that holds them, beside the document; its contents are stored.
         #[serde(default, skip_serializing)]
@@ -24,7 +24,7 @@ document! {
         /// The environment variable that holds them.
         #[serde(default, skip_serializing)]
         pub ca_env: Option<String>,
-        /// The SHA-256 fingerprint of the one certificate that is believed, whatever it says.
+        /// The SHA-256 fingerprint of the only trusted certificate. Its contents are not checked.
         pub fingerprint: Option<Parsed<CertificateFingerprint>>,
     }
 }

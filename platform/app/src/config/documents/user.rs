@@ -7,11 +7,11 @@ use serde::Deserialize;
 use std::path::PathBuf;
 
 document! {
-    /// A person who signs in to the console.
+    /// A console user.
     pub struct UserDoc {
-        /// The name to sign in with.
+        /// The email address used to sign in.
         pub email: Parsed<Email>,
-        /// The first password; stored hashed. A later change here does nothing.
+        /// The initial password, stored hashed. Later changes to this field are ignored.
         #[serde(skip_serializing)]
         pub password: Option<SecretField>,
         /// A file that holds the password.
@@ -20,12 +20,12 @@ document! {
         /// The environment variable that holds the password.
         #[serde(skip_serializing)]
         pub password_env: Option<String>,
-        /// For people.
+        /// A display name.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub name: Option<Parsed<Text<128>>>,
-        /// What they may do.
+        /// The user's role.
         pub role: Role,
-        /// Whether they may not sign in for now; absent: they may.
+        /// Whether sign-in is disabled. Default: false.
         #[serde(skip_serializing_if = "Option::is_none")]
         pub disabled: Option<bool>,
     }

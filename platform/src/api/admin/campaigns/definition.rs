@@ -13,7 +13,7 @@ use crate::api::admin::query::{range, shown};
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct NewCampaign {
-    /// For people.
+    /// A display name.
     name: String,
     /// The application.
     appid: String,
@@ -106,7 +106,7 @@ pub(super) struct CampaignContent {
     lang: Option<String>,
 }
 
-/// Hours of some days of the week.
+/// A time range on given days of the week.
 #[derive(Debug, Object)]
 pub(super) struct CallingWindow {
     /// `mon` to `sun`. Empty means every day.
