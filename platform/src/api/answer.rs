@@ -101,19 +101,19 @@ impl<T: Type + ToJSON> ApiResponse for Answer<T> {
         };
         let headers = || {
             vec![
-                header("Retry-After", "When trying again may help, in seconds."),
-                header("X-Request-Id", "Names this exchange in the operator's log."),
+                header("Retry-After", "The number of seconds to wait before retrying."),
+                header("X-Request-Id", "Identifies this request in the operator's log."),
             ]
         };
         let always = MetaResponse {
-            description: "Success, and failure: `statusCode` tells. The HTTP status is always 200, unless the application has switched semantic statuses on.",
+            description: "Success or failure, as shown by `statusCode`. The HTTP status is always 200 unless the application enables `semantic_status`.",
             status: Some(200),
             status_range: None,
             content: content(),
             headers: headers(),
         };
         let semantic = MetaResponse {
-            description: "The same failure with the HTTP status of its error code, where the application has switched semantic statuses on.",
+            description: "A failure with its error code's HTTP status, if the application enables `semantic_status`.",
             status: None,
             status_range: None,
             content: content(),

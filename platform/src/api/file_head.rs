@@ -68,7 +68,7 @@ pub(super) fn described(media_types: &[&'static str], whole: &'static str) -> Me
     };
     let range = MetaHeader {
         name: "Content-Range".to_owned(),
-        description: Some("Which bytes of how many.".to_owned()),
+        description: Some("The byte range returned and the total size.".to_owned()),
         required: true,
         deprecated: false,
         schema: String::schema_ref(),

@@ -30,7 +30,7 @@ pub(super) fn register_session(registry: &mut Registry) {
     let scheme = MetaSecurityScheme {
         ty: "http",
         description: Some(
-            "The access token of a user who has signed in (`signIn`), ten minutes long. `Yunling-Account` names the account that an operator, or an owner in a sub-account, acts in.",
+            "A user's access token from `signIn`, valid for ten minutes. `Yunling-Account` selects the account for an operator, or the sub-account for an owner.",
         ),
         name: None,
         key_in: None,

@@ -147,7 +147,7 @@ impl<'a, S: ScopeKind + Send> ApiExtractor<'a> for Caller<S> {
         registry.create_security_scheme(
             API_KEY,
             bearer(
-                "An API key, `ylk_…`, with the scope that the operation names. `Yunling-Account` names the sub-account that a key with `accounts:manage`, or the account's token, acts in.",
+                "An API key (`ylk_…`) with the scope that the operation requires. With the account token or the `accounts:manage` scope, set `Yunling-Account` to act in a sub-account.",
             ),
         );
         register_session(registry);
@@ -174,7 +174,7 @@ impl<'a> ApiExtractor<'a> for OperatorCaller {
 
     fn register(registry: &mut Registry) {
         let scheme = bearer(
-            "The operator's token, `ylo_…`: operator.token in the node's data folder. It alone has the scope `platform:apply`.",
+            "The operator token (`ylo_…`), stored in operator.token in the node's data folder. Only this token has the `platform:apply` scope.",
         );
         registry.create_security_scheme(OPERATOR, scheme);
         register_session(registry);

@@ -69,7 +69,7 @@ pub(super) fn replayed_header() -> MetaHeader {
     MetaHeader {
         name: "Idempotent-Replayed".to_owned(),
         description: Some(
-            "`true` where this is the answer to an earlier request with the same `Idempotency-Key`."
+            "`true` if this response is replayed from an earlier request with the same `Idempotency-Key`."
                 .to_owned(),
         ),
         required: false,

@@ -128,17 +128,14 @@ impl ApiResponse for Problem {
             responses: vec![
                 response(
                     Some(400),
-                    "A parameter or a field is missing or wrong; `field` says which.",
+                    "A parameter or field is missing or invalid. `field` names it.",
                 ),
-                response(Some(401), "No credential, or one that is not valid (any more)."),
+                response(Some(401), "The credential is missing, invalid or expired."),
                 response(
                     Some(403),
-                    "The credential has not the scope that this needs, or the account is suspended.",
+                    "The credential lacks the required scope, or the account is suspended.",
                 ),
-                response(
-                    Some(404),
-                    "The account has no such object. Another account's objects do not exist either.",
-                ),
+                response(Some(404), "The resource does not exist or belongs to another account."),
                 response(None, "Any other failure."),
             ],
         }

@@ -61,7 +61,7 @@ impl<'a> ApiExtractor<'a> for RefreshCookie {
     fn register(registry: &mut Registry) {
         let scheme = MetaSecurityScheme {
             ty: "apiKey",
-            description: Some("The cookie that signing in sets. It is for refreshing only."),
+            description: Some("The cookie set at sign-in. It is used only to refresh the session."),
             name: Some(NAME),
             key_in: Some("cookie"),
             scheme: None,

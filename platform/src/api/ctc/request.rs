@@ -47,7 +47,7 @@ impl<'a, D: Type> ApiExtractor<'a> for ActionBody<D> {
             .map(|content_type| MetaMediaType { content_type, schema: D::schema_ref() });
         Some(MetaRequest {
             description: Some(
-                "JSON in UTF-8 whatever the Content-Type says, or a form; at most 64 KiB. `action` is matched without case. `\"\"` and `null` mean absent; unknown fields are passed over.",
+                "UTF-8 JSON, regardless of Content-Type, or a form. At most 64 KiB. `action` is case-insensitive. `\"\"` and `null` are treated as omitted. Unknown fields are ignored.",
             ),
             content: content.into(),
             required: true,

@@ -154,7 +154,7 @@ impl<'a> ApiExtractor<'a> for Visitor {
         let scheme = MetaSecurityScheme {
             ty: "http",
             description: Some(
-                "A browser token, `ylb_…`, as your back end has minted it for a web page: dials, cancels and reads conversations of its subject.",
+                "A browser token (`ylb_…`) that your backend created for a web page. It can place, cancel and read its subject's conversations.",
             ),
             name: None,
             key_in: None,

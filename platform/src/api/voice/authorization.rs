@@ -48,7 +48,7 @@ pub(in crate::api) fn register_basic(registry: &mut Registry) {
     let scheme = MetaSecurityScheme {
         ty: "http",
         description: Some(
-            "RFC 7617: `Basic ` and the base64 of `AccountSid:AccountToken`. An API key may stand in the token's place.",
+            "RFC 7617: `Basic ` followed by the Base64 of `AccountSid:AccountToken`. An API key can replace the token.",
         ),
         name: None,
         key_in: None,

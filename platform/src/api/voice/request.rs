@@ -42,9 +42,9 @@ impl<'a, T: Type, const LIMIT: usize> ApiExtractor<'a> for VoiceBody<T, LIMIT> {
 
     fn request_meta() -> Option<MetaRequest> {
         let description = if LIMIT == BATCH_BYTES {
-            "JSON in UTF-8 whatever the Content-Type says, at most 4 MiB. `\"\"` and `null` mean absent."
+            "UTF-8 JSON, regardless of Content-Type. At most 4 MiB. `\"\"` and `null` are treated as omitted."
         } else {
-            "JSON in UTF-8 whatever the Content-Type says, at most 64 KiB. `\"\"` and `null` mean absent."
+            "UTF-8 JSON, regardless of Content-Type. At most 64 KiB. `\"\"` and `null` are treated as omitted."
         };
         let content =
             vec![MetaMediaType { content_type: "application/json", schema: T::schema_ref() }];

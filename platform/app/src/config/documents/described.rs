@@ -228,7 +228,7 @@ impl Described for SecretField {
     fn schema(_: &mut Schemas) -> Value {
         let shown = json!({
             "type": "object",
-            "description": "As it is shown: whoever sends it back leaves the secret as it is.",
+            "description": "A secret as the API returns it. Send it back to keep the secret unchanged.",
             "properties": { "set": { "type": "boolean" }, "fingerprint": { "type": "string" } },
             "required": ["set"],
             "additionalProperties": false,

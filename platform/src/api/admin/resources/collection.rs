@@ -129,11 +129,11 @@ macro_rules! collections {
             about: $about,
             names: [
                 (concat!("list", $many), concat!("List ", $many_words)),
-                (concat!("create", $one), concat!("Make ", $one_words)),
-                (concat!("get", $one), concat!("Read ", $one_words)),
-                (concat!("put", $one), concat!("Make or change ", $one_words)),
+                (concat!("create", $one), concat!("Create ", $one_words)),
+                (concat!("get", $one), concat!("Get ", $one_words)),
+                (concat!("put", $one), concat!("Create or update ", $one_words)),
                 (concat!("delete", $one), concat!("Delete ", $one_words)),
-                (concat!("detach", $one), concat!("Take ", $one_words, " out of its file set")),
+                (concat!("detach", $one), concat!("Detach ", $one_words, " from its file set")),
             ],
             mints: $mints,
         }),+];
@@ -143,44 +143,44 @@ macro_rules! collections {
 collections! {
     "/api/v1/applications" "appid" Accounts Application Applications true
         "Application" "Applications" "an application" "applications"
-        "An application is what sends requests: it has its own callback addresses, signing secret, media library and rules.";
+        "An application sends API requests and has its own callback URLs, signing secret, media library and rules.";
     "/api/v1/caller-ids" "callerId" Accounts CallerId Numbers false
         "CallerId" "CallerIds" "a caller ID" "caller IDs"
-        "A caller ID is a number that callees see. The operator gives and takes it; the account says which applications show it, and in which order.";
+        "A caller ID is a number shown to callees. The operator assigns and removes it. The account chooses which applications use it, and in what order.";
     "/api/v1/caller-id-pools" "pool" Accounts CallerIdPool Numbers false
-        "CallerIdPool" "CallerIdPools" "a pool of caller IDs" "pools of caller IDs"
-        "A pool is caller IDs that are shown by one rule; campaigns name it in place of a list.";
+        "CallerIdPool" "CallerIdPools" "a caller ID pool" "caller ID pools"
+        "A pool is a group of caller IDs with a selection rule. Campaigns can use a pool instead of a list.";
     "/api/v1/inbound-numbers" "inboundNumber" Accounts InboundNumber Numbers false
         "InboundNumber" "InboundNumbers" "an inbound number" "inbound numbers"
-        "An inbound number is one under which the account can be called. The operator gives and takes it; the account says where its calls go.";
+        "An inbound number receives calls for the account. The operator assigns and removes it. The account chooses where its calls go.";
     "/api/v1/agents" "agentNumber" Accounts Agent ContactCentre false
         "Agent" "Agents" "an agent" "agents"
-        "An agent talks to callers: his telephones, the queues whose calls he takes, and what he knows.";
+        "An agent handles calls and has phones, queue memberships and skills.";
     "/api/v1/queues" "queue" Accounts Queue ContactCentre false
         "Queue" "Queues" "a queue" "queues"
-        "A queue is where callers wait for an agent: whom it asks first, what callers hear, how long they wait, and where they go then.";
+        "A queue holds callers until an agent is free. It defines the routing strategy, hold audio, maximum wait and overflow destinations.";
     "/api/v1/flows" "flow" Accounts Flow ContactCentre false
         "Flow" "Flows" "a flow" "flows"
-        "A flow is what callers go through first (IVR): steps that speak, ask and lead to one another. Steps that nobody comes to and rounds without an end are refused.";
+        "A flow is an IVR made of linked steps that play messages and collect input. Unreachable steps and endless loops are rejected.";
     "/api/v1/schedules" "schedule" Accounts Schedule ContactCentre false
         "Schedule" "Schedules" "a schedule" "schedules"
-        "A schedule says when somebody is there: business hours, holidays, and working days that make up for them.";
+        "A schedule defines business hours, holidays and make-up workdays.";
     "/api/v1/accounts" "account" Platforms Account Accounts true
         "Account" "Accounts" "an account" "accounts"
-        "An account is a tenant. For the platform's operator.";
+        "An account is a tenant. For platform operators only.";
     "/api/v1/sub-accounts" "subAccount" Parents Account Accounts true
         "SubAccount" "SubAccounts" "a sub-account" "sub-accounts"
-        "A sub-account is an account below yours, with its own token, applications and call records. Its calls count as yours too: together they are no more at once or a second than yours may be. Needs the scope `accounts:manage`; `Yunling-Account` names it to act in it.";
+        "A sub-account has its own token, applications and call records. Its calls count towards the parent account's concurrency and CPS limits. Requires the `accounts:manage` scope. To act in a sub-account, name it in `Yunling-Account`.";
     "/api/v1/user-documents" "email" Users User Users false
-        "UserDocument" "UserDocuments" "a user's document" "users' documents"
-        "A user as files have them, and who manages them. Users are invited, not made here, and their passwords are not shown. Needs the scope `users:manage`.";
+        "UserDocument" "UserDocuments" "a user document" "user documents"
+        "A user's resource document and its manager. Users are created by invitation, and passwords are never returned. Requires the `users:manage` scope.";
     "/api/v1/media-documents" "recording" Media Media Media false
-        "MediaDocument" "MediaDocuments" "a recording's document" "recordings' documents"
-        "A recording of a media library as files have it, and who manages it. It is named by its application and itself, `{appid}/{mediaName}`, with `%2F` for the slash in paths. Its sound is not here: the operations on media take and give it.";
+        "MediaDocument" "MediaDocuments" "an audio file document" "audio file documents"
+        "An audio file's resource document and its manager. Its key is `{appid}/{mediaName}`, with the slash written as `%2F` in paths. Use the media operations to upload or download the audio.";
     "/api/v1/trunk-documents" "trunk" Platforms Trunk Trunks false
-        "TrunkDocument" "TrunkDocuments" "a trunk's document" "trunks' documents"
-        "How a carrier is reached and what it takes. For the platform's operator.";
+        "TrunkDocument" "TrunkDocuments" "a trunk document" "trunk documents"
+        "A trunk's connection settings and capabilities. For platform operators only.";
     "/api/v1/routes" "prefix" Platforms Route Trunks false
         "Route" "Routes" "a route" "routes"
-        "A route says which trunks carry calls to the numbers with a prefix. For the platform's operator.";
+        "A route selects the trunks for numbers with a given prefix. For platform operators only.";
 }

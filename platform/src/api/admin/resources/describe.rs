@@ -87,22 +87,22 @@ const fn words(collection: &Collection, operation: Operation) -> &'static str {
     match operation {
         Operation::List | Operation::Get => collection.about,
         Operation::Create => {
-            "Its identifier is minted, and so are its secrets, which are told this once: a repeat with the same `Idempotency-Key` gives the same resource without them."
+            "The ID and secrets are generated. Secrets are returned only once: a retry with the same `Idempotency-Key` returns the same resource without them."
         }
         Operation::Put if matches!(collection.whose, Whose::Users) => {
-            "Replaces the user's document, by the rules of the operation that changes a user: nobody gives more than they may do themselves, and the last owner stays one. It makes no user, and takes no password. With `plan=true` nothing is changed and the changes are told."
+            "Replaces the user's document. As when updating a user, you cannot grant permissions that you lack or demote the last owner. It cannot create a user or set a password. Use `plan=true` to preview the changes without applying them."
         }
         Operation::Put if matches!(collection.whose, Whose::Media) => {
-            "Replaces the recording's document, or makes one: of a file that the account has in one of its libraries already, named by its `sha256`. Other files are uploaded, or come with `yunling apply`. With `plan=true` nothing is changed and the changes are told."
+            "Creates or replaces an audio file's document. `sha256` must identify a file that is already in one of the account's libraries. Add new files by upload or with `yunling apply`. Use `plan=true` to preview the changes without applying them."
         }
         Operation::Put => {
-            "Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told."
+            "Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them."
         }
         Operation::Delete => {
-            "Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it."
+            "Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first."
         }
         Operation::Detach => {
-            "From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied."
+            "The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again."
         }
     }
 }
@@ -121,21 +121,21 @@ fn parameter<'a, T: ApiExtractor<'a>>(name: &str, description: &str) -> MetaOper
 }
 
 fn parameters(collection: &Collection, operation: Operation) -> Vec<MetaOperationParam> {
-    let key = || parameter::<Path<String>>(collection.key, "Its name in the collection.");
+    let key = || parameter::<Path<String>>(collection.key, "The resource's key in the collection.");
     let if_match = || {
         parameter::<Header<Option<String>>>(
             "If-Match",
-            "The `ETag` that is meant, or `*`: another version is refused with `conflict`.",
+            "The expected `ETag`, or `*`. A mismatch fails with `conflict`.",
         )
     };
     match operation {
         Operation::List => vec![
-            parameter::<Query<Option<u32>>>("limit", "The most rows to give, 1 to 500."),
-            parameter::<Query<Option<String>>>("cursor", "The `nextCursor` of the page before."),
+            parameter::<Query<Option<u32>>>("limit", "The page size, 1 to 500."),
+            parameter::<Query<Option<String>>>("cursor", "The `nextCursor` of the previous page."),
         ],
         Operation::Create => vec![parameter::<IdempotencyKey>(
             "Idempotency-Key",
-            "Makes a repeat safe: the same key and body make one resource.",
+            "Makes retries safe. The same key and body create only one resource.",
         )],
         Operation::Get | Operation::Detach => vec![key()],
         Operation::Delete => vec![key(), if_match()],
@@ -144,9 +144,12 @@ fn parameters(collection: &Collection, operation: Operation) -> Vec<MetaOperatio
             if_match(),
             parameter::<Header<Option<String>>>(
                 "If-None-Match",
-                "`*`: only where there is none of that name, else `already_exists`.",
+                "Send `*` to create only. An existing name fails with `already_exists`.",
             ),
-            parameter::<Query<Option<bool>>>("plan", "Only say what would be changed."),
+            parameter::<Query<Option<bool>>>(
+                "plan",
+                "Returns the planned changes without applying them.",
+            ),
         ],
     }
 }
@@ -179,16 +182,16 @@ fn responses(collection: &Collection, operation: Operation) -> MetaResponses {
         content,
         headers: vec![MetaHeader {
             name: "ETag".to_owned(),
-            description: Some("Its version, to be shown again in `If-Match`.".to_owned()),
+            description: Some("The version, for use in `If-Match`.".to_owned()),
             required: false,
             deprecated: false,
             schema: String::schema_ref(),
         }],
     };
-    let made = || response(201, "There is a resource more.", vec![of("Written")]);
+    let made = || response(201, "The resource was created.", vec![of("Written")]);
     let mut responses = match operation {
         Operation::List => {
-            let page = response(200, "A page of the collection, by name.", vec![of("Resources")]);
+            let page = response(200, "A page of resources, sorted by name.", vec![of("Resources")]);
             vec![MetaResponse { headers: Vec::new(), ..page }]
         }
         Operation::Create => {
@@ -198,7 +201,7 @@ fn responses(collection: &Collection, operation: Operation) -> MetaResponses {
         }
         Operation::Get => vec![response(
             200,
-            "The resource; with `Accept: application/yaml` as the file that `yunling apply` takes.",
+            "The resource. With `Accept: application/yaml`, a file for `yunling apply`.",
             vec![of("Resource"), text()],
         )],
         Operation::Put => {
@@ -211,18 +214,18 @@ fn responses(collection: &Collection, operation: Operation) -> MetaResponses {
             vec![
                 response(
                     200,
-                    "It has been changed, or was so already; with `plan=true` what would be changed.",
+                    "The resource was updated or is unchanged. With `plan=true`, the planned changes.",
                     content,
                 ),
                 made(),
             ]
         }
         Operation::Delete => {
-            let gone = response(204, "There is none of that name any more.", Vec::new());
+            let gone = response(204, "The resource was deleted.", Vec::new());
             vec![MetaResponse { headers: Vec::new(), ..gone }]
         }
         Operation::Detach => {
-            vec![response(200, "The console manages it.", vec![of("Resource")])]
+            vec![response(200, "The console now manages the resource.", vec![of("Resource")])]
         }
     };
     responses.extend(Problem::meta().responses);
@@ -247,7 +250,7 @@ pub(in crate::api) fn put_schemas(document: &mut Value) {
                         "resources": { "type": "array", "items": of("Resource") },
                         "nextCursor": {
                             "type": "string",
-                            "description": "Where the next page begins; absent on the last one.",
+                            "description": "The cursor for the next page. Absent on the last page.",
                         },
                     },
                 }),
@@ -266,20 +269,20 @@ fn resource(document: &Value) -> Value {
         "type": "object",
         "required": ["key", "owner", "version", "updatedAt", "document", "secrets"],
         "properties": {
-            "key": { "type": "string", "description": "Its name in the collection." },
+            "key": { "type": "string", "description": "The resource's key in the collection." },
             "owner": {
                 "type": "string",
-                "description": "Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.",
+                "description": "The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.",
             },
             "version": {
                 "type": "integer", "format": "int64",
-                "description": "One more with every change; the `ETag`.",
+                "description": "Increases by one with each change. Also sent as the `ETag`.",
             },
             "updatedAt": { "type": "string", "format": "date-time" },
             "document": document,
             "secrets": {
                 "type": "object",
-                "description": "Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.",
+                "description": "The resource's secrets by field name. Equal fingerprints mean equal secrets.",
                 "additionalProperties": {
                     "type": "object", "required": ["set", "fingerprint"],
                     "properties": { "set": { "type": "boolean" }, "fingerprint": { "type": "string" } },
@@ -296,7 +299,7 @@ fn written(resource: &Value) -> Value {
             "resource": resource,
             "minted": {
                 "type": "array",
-                "description": "Secrets that were minted: shown this once.",
+                "description": "Generated secrets. They are returned only once.",
                 "items": {
                     "type": "object", "required": ["name", "secret"],
                     "properties": { "name": { "type": "string" }, "secret": { "type": "string" } },
@@ -310,12 +313,12 @@ fn changes() -> Value {
     let change = json!({
         "type": "object", "required": ["path"],
         "properties": {
-            "path": { "type": "string", "description": "`limits.max_calls`" },
-            "from": { "description": "What is stored; absent: nothing." },
-            "to": { "description": "What would be stored; absent: nothing." },
+            "path": { "type": "string", "description": "The field path, such as `limits.max_calls`." },
+            "from": { "description": "The current value, if any." },
+            "to": { "description": "The new value, if any." },
             "secret": {
                 "type": "string", "enum": ["set", "mint", "remove", "conflict"],
-                "description": "What would happen to a secret, which is not shown.",
+                "description": "The change to a secret. Its value is not shown.",
             },
         },
     });
@@ -325,7 +328,7 @@ fn changes() -> Value {
             "changes": { "type": "array", "items": change },
             "problems": {
                 "type": "array", "items": { "type": "string" },
-                "description": "What stands in the way: as long as there is one, nothing can be changed.",
+                "description": "Problems that must be fixed before any change can be applied.",
             },
         },
     })
