@@ -29,29 +29,29 @@ const WEBHOOKS: &str = include_str!("webhooks.json");
 /// with the same status in an envelope, and poem-openapi describes only one of two such answers.
 const STREAMS: [(&str, &str); 1] = [("followConversation", "ConversationTimelineEntry")];
 
-const ABOUT: &str = "Voice notices and click-to-call over real calls, for many tenants.
+const ABOUT: &str = "A multi-tenant API for voice notifications and click-to-call.
 
-**Two surfaces.** Below `/Accounts` stands the published surface: its paths, field names, value types \
-and codes never change. It answers HTTP 200 and tells success and failure by `statusCode` (voice: `0` to \
-`-6`; click-to-call: `00000`, or the five digits of the error table). \
-What we have added to it is marked *Addition*. Below `/api/v1` stands the admin API: it answers failures \
-as RFC 9457 `application/problem+json`.
+**APIs.** The published API is under `/Accounts`. Its paths, field names, value types and codes never \
+change. It returns HTTP 200 and reports the result in `statusCode`: `0` to `-6` for voice requests, and \
+`00000` or a five-digit error code for click-to-call. Yunling's extensions to it are marked *Addition*. \
+The admin API is under `/api/v1` and returns errors as RFC 9457 `application/problem+json`.
 
-**Guides**, with commands to paste: [中文](/docs/guides/zh/first-notice), \
+**Guides** with example commands: [中文](/docs/guides/zh/first-notice), \
 [English](/docs/guides/en/first-notice).
 
-**Authorization.** Basic `AccountSid:AccountToken` on both; an API key may stand in the token's place, or \
-be shown as a bearer to the admin API. So may the access token of a user who has signed in. The header \
-`Yunling-Account` names the account that an operator acts in, or the sub-account that its owner, the \
-account's token or a key with `accounts:manage` does. Web pages dial with browser tokens, which a back end mints.
+**Authentication.** Both APIs accept Basic authentication with `AccountSid:AccountToken`, and an API key \
+can replace the token. The admin API also accepts an API key or a user's access token as a bearer token. \
+The `Yunling-Account` header selects the account that an operator acts in. Owners, account tokens and \
+keys with `accounts:manage` use it to select a sub-account. Web pages place calls with browser tokens, \
+which your backend creates.
 
-**Errors.** Every failure carries one five-digit `errorCode` of one table: [/docs/errors](/docs/errors), \
-and as data under `x-error-codes` here.
+**Errors.** Every error has a five-digit `errorCode`. The codes are listed at \
+[/docs/errors](/docs/errors) and under `x-error-codes` in the OpenAPI document.
 
-**Callbacks** stand under Webhooks here, under `x-webhooks` in the document. They are signed as Standard Webhooks, delivered at least \
-once, and any 2xx acknowledges.
+**Callbacks** are listed under Webhooks, or `x-webhooks` in the OpenAPI document. They are signed \
+according to Standard Webhooks and delivered at least once. Any 2xx response acknowledges a callback.
 
-The document that SDKs are made from: [/openapi.json](/openapi.json).";
+The OpenAPI document for generating clients is at [/openapi.json](/openapi.json).";
 
 /// The chapters, those that a newcomer needs first.
 const CHAPTERS: [&str; 24] = [
