@@ -106,8 +106,8 @@ fn elsewhere() -> AnyView {
     view! {
         <p class="elsewhere" role="status">
             {icon("account")}
-            <span>{t("正在账号里工作：", "You work in another account: ")}<strong>{name}</strong>" "<code>{account}</code></span>
-            <button type="button" on:click=leave>{icon("out")}{t("离开", "Leave it")}</button>
+            <span>{t("当前所在账号：", "Switched to account: ")}<strong>{name}</strong>" "<code>{account}</code></span>
+            <button type="button" on:click=leave>{icon("out")}{t("离开", "Exit")}</button>
         </p>
     }
     .into_any()
@@ -179,8 +179,8 @@ fn search() -> AnyView {
         <form class="find" role="search" on:submit=find>
             {icon("search")}
             <input node_ref=field type="search" name="find" autocomplete="off" spellcheck="false"
-                placeholder=t("号码、通话或请求 ID", "Number or identifier")
-                aria-label=t("查找号码、通话或请求", "Find a number, a call or a request")/>
+                placeholder=t("号码、通话或请求 ID", "Phone number or ID")
+                aria-label=t("搜索号码、通话或请求", "Search by phone number, call ID or request ID")/>
             <kbd aria-hidden="true">"/"</kbd>
         </form>
     }

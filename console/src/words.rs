@@ -9,8 +9,8 @@ use crate::part::{Tone, badge};
 /// What kind of request a call was made for.
 pub fn kind(kind: &str) -> &'static str {
     match kind {
-        "notice" => t("语音通知", "Notice"),
-        "captcha" => t("语音验证码", "Captcha"),
+        "notice" => t("语音通知", "Voice notification"),
+        "captcha" => t("语音验证码", "Voice verification code"),
         "batch" => t("批量通知", "Batch"),
         "click" => t("点击呼叫", "Click-to-call"),
         "campaign" => t("外呼任务", "Campaign"),
@@ -48,21 +48,21 @@ pub fn role(role: Role) -> &'static str {
 /// What a scope allows.
 pub fn scope(scope: &str) -> &str {
     match scope {
-        "notices:send" => t("发送通知和验证码", "Send notices and captchas"),
+        "notices:send" => t("发送通知和验证码", "Send voice notifications and verification codes"),
         "calls:dial" => t("点击呼叫", "Click-to-call"),
-        "calls:read" => t("查看通话和话单", "Read calls and records"),
-        "numbers:read" => t("查看完整号码", "See whole numbers"),
-        "recordings:read" => t("听录音", "Listen to recordings"),
-        "deliveries:read" => t("查看回调", "Read callbacks"),
-        "deliveries:resend" => t("重发回调", "Send callbacks again"),
-        "media:read" => t("查看语音文件", "Read the media library"),
-        "media:write" => t("更改语音文件", "Change the media library"),
+        "calls:read" => t("查看通话和话单", "View calls and call records"),
+        "numbers:read" => t("查看完整号码", "View full phone numbers"),
+        "recordings:read" => t("播放录音", "Play recordings"),
+        "deliveries:read" => t("查看回调", "View callbacks"),
+        "deliveries:resend" => t("重发回调", "Resend callbacks"),
+        "media:read" => t("查看语音文件", "View audio files"),
+        "media:write" => t("管理语音文件", "Manage audio files"),
         "keys:manage" => t("管理密钥", "Manage keys"),
-        "settings:read" => t("查看设置", "Read settings"),
-        "settings:write" => t("更改设置", "Change settings"),
+        "settings:read" => t("查看设置", "View settings"),
+        "settings:write" => t("修改设置", "Edit settings"),
         "users:manage" => t("管理用户", "Manage users"),
-        "audit:read" => t("查看审计和请求日志", "Read audit and request log"),
-        "accounts:manage" => t("管理子账号并在其中操作", "Manage sub-accounts and act in them"),
+        "audit:read" => t("查看审计和请求日志", "View audit and request logs"),
+        "accounts:manage" => t("管理和进入子账号", "Manage and access sub-accounts"),
         other => other,
     }
 }
@@ -70,28 +70,31 @@ pub fn scope(scope: &str) -> &str {
 /// A limit or a usual value.
 pub fn rule(name: &str) -> &str {
     match name {
-        "zone" => t("时区", "Zone"),
-        "max_calls" => t("并发通话", "Calls at once"),
-        "max_cps" => t("每秒新呼叫", "New calls a second"),
-        "queue_max_len" => t("排队的呼叫", "Calls that wait for a line"),
-        "calls_per_callee_a_day" => t("每个被叫每天的呼叫", "Calls to one callee a day"),
-        "calls_per_callee_a_week" => t("每个被叫每周的呼叫", "Calls to one callee a week"),
-        "cdr_keep_days" => t("话单保留天数", "Days that call records are kept"),
-        "ring_ms" => t("振铃时长（毫秒）", "Ringing, milliseconds"),
-        "max_duration_ms" => t("最长通话（毫秒）", "Longest call, milliseconds"),
-        "max_plays" => t("最多播放遍数", "Most plays"),
-        "captcha_times" => t("验证码播放遍数", "Plays of a captcha"),
-        "queue_max_wait.notices_s" => t("通知最长排队（秒）", "A notice waits at most, seconds"),
+        "zone" => t("时区", "Time zone"),
+        "max_calls" => t("最大并发数", "Max concurrent calls"),
+        "max_cps" => t("每秒呼叫上限（CPS）", "CPS limit"),
+        "queue_max_len" => t("最大排队数", "Max queued calls"),
+        "calls_per_callee_a_day" => t("单个被叫每日上限", "Daily limit per callee"),
+        "calls_per_callee_a_week" => t("单个被叫每周上限", "Weekly limit per callee"),
+        "cdr_keep_days" => t("话单保留天数", "Call record retention (days)"),
+        "ring_ms" => t("振铃超时（毫秒）", "Ring timeout (ms)"),
+        "max_duration_ms" => t("最大通话时长（毫秒）", "Max call duration (ms)"),
+        "max_plays" => t("最大播放次数", "Max play count"),
+        "captcha_times" => t("验证码播放次数", "Verification code play count"),
+        "queue_max_wait.notices_s" => {
+            t("通知最长排队（秒）", "Max queue time for notifications (seconds)")
+        }
         "queue_max_wait.captchas_s" => {
-            t("验证码最长排队（秒）", "A captcha waits at most, seconds")
+            t("验证码最长排队（秒）", "Max queue time for verification codes (seconds)")
         }
-        "live_share_percent" => {
-            t("留给验证码和点击呼叫的线路（%）", "Lines kept for live calls, percent")
-        }
-        "batch_max_numbers" => t("每批最多号码", "Numbers in a batch"),
-        "batch_max_waiting" => t("批量中等待的号码", "Numbers of batches that wait"),
-        "campaign_hours" => t("允许外呼的时段", "Hours in which campaigns may call"),
-        "batch_hours" => t("批量外呼的时段", "Hours in which batches call"),
+        "live_share_percent" => t(
+            "为验证码和点击呼叫预留的并发（%）",
+            "Capacity reserved for verification codes and click-to-call (%)",
+        ),
+        "batch_max_numbers" => t("每批号码上限", "Max numbers per batch"),
+        "batch_max_waiting" => t("批量通知待呼号码上限", "Max pending batch numbers"),
+        "campaign_hours" => t("允许外呼的时段", "Campaign calling hours"),
+        "batch_hours" => t("批量外呼的时段", "Batch calling hours"),
         _ => "",
     }
 }

@@ -20,7 +20,7 @@ impl Failure {
             if status == 400 && !body.starts_with('<') {
                 return Self::told(t("请求无效", "Invalid request"), body);
             }
-            let title = t("服务器的回答无法理解", "The server's answer makes no sense");
+            let title = t("服务器响应异常", "Unexpected server response");
             return Self::told(title, &format!("HTTP {status}"));
         }
         Self { problem, body: body.to_owned() }
@@ -29,7 +29,7 @@ impl Failure {
     /// The server was not reached.
     pub fn unreachable() -> Self {
         Self::told(
-            t("连接不到服务器", "The server cannot be reached"),
+            t("无法连接服务器", "Cannot connect to the server"),
             t("请检查网络，然后重试。", "Check the network and try again."),
         )
     }

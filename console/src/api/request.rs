@@ -150,7 +150,7 @@ impl<T: DeserializeOwned> Request<T> {
         let text = sent(self.parts()).await?.text().await.map_err(|_| Failure::unreachable())?;
         let text = if text.is_empty() { "null" } else { &text };
         serde_json::from_str(text).map_err(|error| {
-            let title = t("服务器的回答无法理解", "The server's answer makes no sense");
+            let title = t("服务器响应异常", "Unexpected server response");
             Failure::told(title, &error.to_string())
         })
     }

@@ -31,18 +31,18 @@ fn view(is_whole: bool) -> AnyView {
         request.with_asked(FILTERS).with_instants(&["since", "until"])
     });
     let mut fields = vec![
-        text("who", t("谁", "Who")),
-        text("action", t("动作", "Action")),
+        text("who", t("操作人", "Actor")),
+        text("action", t("操作", "Action")),
         text("object", t("对象", "Object")),
-        moment("since", t("从", "From")),
-        moment("until", t("到", "Until")),
+        moment("since", t("开始时间", "From")),
+        moment("until", t("结束时间", "To")),
     ];
     if is_whole {
         fields.push(text("accountSid", t("账号", "Account")));
     }
-    let none = || empty(t("没有记录", "Nothing is recorded"), "", nothing());
+    let none = || empty(t("暂无审计记录", "No audit entries"), "", nothing());
     view! {
-        {head(t("审计", "Audit"), t("谁在什么时候改了什么。", "Who changed what, and when."), nothing())}
+        {head(t("审计日志", "Audit log"), t("操作和变更记录。", "A history of changes."), nothing())}
         {filters(fields)}
         {listing(found, |page| (page.entries, page.next_cursor), columns, None, none)}
     }
@@ -52,12 +52,12 @@ fn view(is_whole: bool) -> AnyView {
 fn columns() -> Vec<Column<AuditEntry>> {
     vec![
         column(t("时间", "Time"), "num", |one: &AuditEntry| time::when(&one.at)),
-        column(t("谁", "Who"), "", |one| one.who.clone().into_any()),
-        column(t("动作", "Action"), "mono", |one| one.action.clone().into_any()),
+        column(t("操作人", "Actor"), "", |one| one.who.clone().into_any()),
+        column(t("操作", "Action"), "mono", |one| one.action.clone().into_any()),
         column(t("对象", "Object"), "wide", |one| {
             view! { <code>{one.object.clone()}</code> }.into_any()
         }),
-        column(t("细节", "Detail"), "wide", |one| {
+        column(t("详情", "Details"), "wide", |one| {
             let is_empty = one.detail.is_null() || one.detail == serde_json::json!({});
             if is_empty { nothing() } else { more(json(&one.detail)) }
         }),
@@ -66,7 +66,7 @@ fn columns() -> Vec<Column<AuditEntry>> {
 
 /// Something long that one opens.
 fn more(content: AnyView) -> AnyView {
-    view! { <details class="more"><summary>{t("查看", "Look")}</summary>{content}</details> }
+    view! { <details class="more"><summary>{t("查看", "View")}</summary>{content}</details> }
         .into_any()
 }
 
@@ -87,21 +87,21 @@ pub fn requests() -> AnyView {
         text("status", t("HTTP 状态", "HTTP status")),
         text("code", t("statusCode", "statusCode")),
         text("requestId", t("请求 ID", "Request ID")),
-        moment("since", t("从", "From")),
-        moment("until", t("到", "Until")),
+        moment("since", t("开始时间", "From")),
+        moment("until", t("结束时间", "To")),
     ];
     let none = || {
         empty(
-            t("没有请求", "There are no requests"),
+            t("暂无请求", "No requests"),
             t(
-                "您的程序每次调用接口都会记在这里，密钥已去掉。",
-                "Each call of the API by your programs stands here, without its secrets.",
+                "业务系统的接口请求会记录在这里，密钥已脱敏。",
+                "API requests are logged here, with secrets removed.",
             ),
             nothing(),
         )
     };
     view! {
-        {head(t("请求日志", "Request log"), t("您的程序对接口的调用。", "What your programs asked of the API."), nothing())}
+        {head(t("请求日志", "Request log"), t("业务系统的接口调用记录。", "API requests from your systems."), nothing())}
         {filters(fields)}
         {listing(found, |page| (page.requests, page.next_cursor), request_columns, None, none)}
     }
@@ -114,22 +114,22 @@ fn request_columns() -> Vec<Column<LoggedRequest>> {
         column(t("请求", "Request"), "wide", |one| {
             view! { <code>{one.method.clone()}" "{one.path.clone()}</code> }.into_any()
         }),
-        column(t("回答", "Answer"), "", answer),
-        column(t("耗时", "Took"), "num", |one| format!("{} ms", one.latency_ms).into_any()),
-        column(t("来自", "From"), "", |one| {
+        column(t("响应", "Response"), "", answer),
+        column(t("耗时", "Latency"), "num", |one| format!("{} ms", one.latency_ms).into_any()),
+        column(t("来源", "Source"), "", |one| {
             view! { <span class="two">{one.credential.clone()}<small class="num soft">{one.address.clone()}</small></span> }.into_any()
         }),
         column(t("请求 ID", "Request ID"), "mono", |one| {
             let Some(request) = one.request_id.as_ref() else { return nothing() };
             view! { <a href=crate::address::href(&format!("/conversations/{request}"))>{id(request)}</a> }.into_any()
         }),
-        column(t("内容", "Bodies"), "wide", |one| {
+        column(t("内容", "Body"), "wide", |one| {
             let body = |title: &'static str, text: &Option<String>| {
                 let text = text.clone().filter(|text| !text.is_empty())?;
                 Some(view! { <h3>{title}</h3>{json(&serde_json::Value::String(text))} })
             };
             let asked = body(t("请求", "Request"), &one.request_body);
-            let told = body(t("回答", "Answer"), &one.response_body);
+            let told = body(t("响应", "Response"), &one.response_body);
             if asked.is_none() && told.is_none() {
                 return nothing();
             }

@@ -16,21 +16,17 @@ pub fn page() -> AnyView {
     let found = load(|| list_batches().with("limit", "50").with("cursor", &cursor())).every(5);
     let none = || {
         empty(
-            t("还没有批量通知", "There are no batches yet"),
+            t("还没有批量通知", "No batches yet"),
             t(
-                "程序通过 BatchVoiceNotices 提交的批量通知会出现在这里。",
-                "What your programs send by BatchVoiceNotices stands here.",
+                "通过 BatchVoiceNotices 接口提交的批量通知会显示在这里。",
+                "Batches submitted through BatchVoiceNotices appear here.",
             ),
-            link(
-                "/campaigns",
-                "campaign",
-                t("在控制台里建外呼任务", "Make a campaign here instead"),
-            ),
+            link("/campaigns", "campaign", t("改用外呼任务", "Create a campaign instead")),
         )
     };
     let about = t(
-        "一条通知发给许多号码，由程序提交。",
-        "One notice to many numbers, sent by your programs.",
+        "通过接口向多个号码发送的语音通知。",
+        "Voice notifications sent to multiple numbers through the API.",
     );
     view! {
         {head(t("批量通知", "Batches"), about, nothing())}
@@ -41,12 +37,12 @@ pub fn page() -> AnyView {
 
 fn columns() -> Vec<Column<Batch>> {
     vec![
-        column(t("提交于", "Sent"), "num", |one: &Batch| time::when(&one.created_at)),
-        column(t("状态", "State"), "", |one| state_of(&one.state)),
+        column(t("提交时间", "Submitted"), "num", |one: &Batch| time::when(&one.created_at)),
+        column(t("状态", "Status"), "", |one| state_of(&one.state)),
         column(t("进度", "Progress"), "", |one| progress(one.total, done(one))),
         column(t("号码", "Numbers"), "num", |one| one.total.into_any()),
         column(t("接听", "Answered"), "num", |one| one.counts.answered.into_any()),
-        column(t("请求 ID", "Request"), "mono", |one| id(&one.request_id)),
+        column(t("请求 ID", "Request ID"), "mono", |one| id(&one.request_id)),
     ]
 }
 
@@ -73,16 +69,16 @@ pub fn one(wanted: &str) -> AnyView {
 }
 
 fn draw(one: Batch) -> AnyView {
-    let rate = format!("{:.1}{}", one.rate_per_s, t(" 个/秒", " a second"));
+    let rate = format!("{:.1}{}", one.rate_per_s, t(" 个/秒", " per second"));
     let known = vec![
-        (t("状态", "State"), state_of(&one.state)),
+        (t("状态", "Status"), state_of(&one.state)),
         (t("号码", "Numbers"), view! { <span class="num">{one.total}</span> }.into_any()),
-        (t("重复", "Given twice"), view! { <span class="num">{one.duplicates}</span> }.into_any()),
+        (t("重复", "Duplicates"), view! { <span class="num">{one.duplicates}</span> }.into_any()),
         (t("速度", "Rate"), view! { <span class="num">{rate}</span> }.into_any()),
-        (t("提交于", "Sent"), time::when(&one.created_at)),
-        (t("预计完成", "Likely over"), time::when_some(one.estimated_end_at.as_ref())),
-        (t("结束于", "Over"), time::when_some(one.finished_at.as_ref())),
-        (t("请求 ID", "Request"), id(&one.request_id)),
+        (t("提交时间", "Submitted"), time::when(&one.created_at)),
+        (t("预计完成", "ETA"), time::when_some(one.estimated_end_at.as_ref())),
+        (t("结束时间", "End time"), time::when_some(one.finished_at.as_ref())),
+        (t("请求 ID", "Request ID"), id(&one.request_id)),
     ];
     view! { <div class="panel summary">{facts(known)}{split(slices(&one.counts))}</div> }.into_any()
 }
@@ -90,10 +86,10 @@ fn draw(one: Batch) -> AnyView {
 fn actions(id: &str, state: &str, batch: Load<Batch>) -> AnyView {
     let (id, stopped) = (id.to_owned(), id.to_owned());
     let stop = confirm(
-        t("取消批次", "Cancel it"),
+        t("取消批次", "Cancel batch"),
         t(
-            "还没有呼叫的号码不再呼叫。这不能撤销。",
-            "Numbers that were not called yet will not be. This cannot be undone.",
+            "剩余号码将不再呼叫。此操作无法撤销。",
+            "The remaining numbers will not be called. This cannot be undone.",
         ),
         move |work, open| {
             work.run(cancel_batch(&stopped).send(), move |now| {
@@ -106,7 +102,7 @@ fn actions(id: &str, state: &str, batch: Load<Batch>) -> AnyView {
         "running" => button("pause", t("暂停", "Pause"), move |work| {
             work.run(pause_batch(&id).send(), move |now| batch.put(now));
         }),
-        "paused" => button("try", t("继续", "Go on"), move |work| {
+        "paused" => button("try", t("继续", "Resume"), move |work| {
             work.run(resume_batch(&id).send(), move |now| batch.put(now));
         }),
         _ => return nothing(),
@@ -119,10 +115,10 @@ fn slices(counts: &BatchCounts) -> Vec<Slice> {
     vec![
         slice(Tone::Good, t("接听", "Answered"), counts.answered),
         slice(Tone::Warn, t("无人接听", "No answer"), counts.unanswered),
-        slice(Tone::Bad, t("接续失败", "Could not be connected"), counts.failed),
-        slice(Tone::Bad, t("规则不允许", "Refused by a rule"), counts.refused),
-        slice(Tone::Bad, t("无效号码", "No number"), counts.invalid),
-        slice(Tone::Busy, t("正在呼叫", "Being called"), counts.in_progress),
+        slice(Tone::Bad, t("接续失败", "Connection failed"), counts.failed),
+        slice(Tone::Bad, t("规则拦截", "Blocked by policy"), counts.refused),
+        slice(Tone::Bad, t("无效号码", "Invalid number"), counts.invalid),
+        slice(Tone::Busy, t("正在呼叫", "In progress"), counts.in_progress),
         slice(Tone::Plain, t("等待", "Waiting"), counts.waiting),
         slice(Tone::Plain, t("已取消", "Cancelled"), counts.cancelled),
     ]

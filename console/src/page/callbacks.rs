@@ -27,31 +27,31 @@ pub fn page() -> AnyView {
     let open = RwSignal::new(false);
     let again = session::may("deliveries:resend").then(|| {
         view! {
-            <button type="button" on:click=move |_| open.set(true)>{icon("again")}{t("批量重发", "Send many again")}</button>
-            {dialog(open, t("批量重发", "Send many again"), move || range(open, found))}
+            <button type="button" on:click=move |_| open.set(true)>{icon("again")}{t("批量重发", "Bulk resend")}</button>
+            {dialog(open, t("批量重发", "Bulk resend"), move || range(open, found))}
         }
     });
     let fields = vec![
-        choice("state", t("状态", "State"), &states()),
-        moment("since", t("从", "From")),
-        moment("until", t("到", "Until")),
-        text("conversationId", t("通话 ID", "Conversation")),
+        choice("state", t("状态", "Status"), &states()),
+        moment("since", t("开始时间", "From")),
+        moment("until", t("结束时间", "To")),
+        text("conversationId", t("通话 ID", "Conversation ID")),
     ];
     let none = || {
         if asked("state").is_empty() {
             return empty(
-                t("没有回调", "There are no callbacks"),
+                t("暂无回调", "No callbacks"),
                 t(
-                    "在应用里填写回调地址，每次通话的结果就会发过去。",
-                    "Give an application its addresses, and what becomes of each call is told there.",
+                    "在应用中设置回调地址，即可接收通话结果。",
+                    "Set an application's callback URLs to receive call results.",
                 ),
                 link("/applications", "app", t("应用", "Applications")),
             );
         }
-        empty(t("没有这种状态的回调", "None are in this state"), "", nothing())
+        empty(t("没有该状态的回调", "No callbacks with this status"), "", nothing())
     };
     view! {
-        {head(t("回调", "Callbacks"), t("发给您程序的通知。", "What your programs are told."), again.into_any())}
+        {head(t("回调", "Callbacks"), t("推送给业务系统的事件。", "Events sent to your callback URLs."), again.into_any())}
         {failing()}
         {filters(fields)}
         {listing(found, |page| (page.deliveries, page.next_cursor), columns, Some(|one| format!("/callbacks/{}", one.id)), none)}
@@ -72,7 +72,7 @@ fn failing() -> AnyView {
         }
         let table = crate::part::table(&lost, &columns(), Some(|one| format!("/callbacks/{}", one.id)));
         view! {
-            <section class="part first"><header class="between"><h2>{t("没有送达", "Not delivered")}</h2>{link("/callbacks?state=failing", "", t("全部失败的", "All that failed"))}</header>{table}</section>
+            <section class="part first"><header class="between"><h2>{t("未送达", "Not delivered")}</h2>{link("/callbacks?state=failing", "", t("查看全部未送达", "View all failing"))}</header>{table}</section>
             <h2 class="above">{t("全部回调", "All callbacks")}</h2>
         }
         .into_any()
@@ -95,23 +95,23 @@ fn states() -> [(&'static str, &'static str); 7] {
         ("failing", t("全部未送达", "All failing")),
         ("retrying", t("等待重试", "Retrying")),
         ("failed", t("失败", "Failed")),
-        ("disabled", t("地址已停用", "Address disabled")),
-        ("pending", t("发送中", "On its way")),
+        ("disabled", t("地址已停用", "URL disabled")),
+        ("pending", t("待发送", "Pending")),
         ("delivered", t("已送达", "Delivered")),
     ]
 }
 
 fn columns() -> Vec<Column<CallbackDelivery>> {
     vec![
-        column(t("发生于", "Caused"), "num", |one: &CallbackDelivery| {
+        column(t("创建时间", "Created"), "num", |one: &CallbackDelivery| {
             time::when(&one.created_at)
         }),
-        column(t("状态", "State"), "", |one| story::state(one.state, one.tries)),
-        column(t("种类", "Kind"), "mono", |one| one.kind.clone().into_any()),
-        column(t("地址", "Address"), "wide", |one| {
+        column(t("状态", "Status"), "", |one| story::state(one.state, one.tries)),
+        column(t("类型", "Type"), "mono", |one| one.kind.clone().into_any()),
+        column(t("回调地址", "URL"), "wide", |one| {
             view! { <code>{one.url.clone()}</code> }.into_any()
         }),
-        column(t("次数", "Tries"), "num", |one| one.tries.into_any()),
+        column(t("尝试次数", "Attempts"), "num", |one| one.tries.into_any()),
         column(t("下次", "Next"), "num", |one| time::when_some(one.next_at.as_ref())),
     ]
 }
@@ -119,12 +119,12 @@ fn columns() -> Vec<Column<CallbackDelivery>> {
 fn range(open: RwSignal<bool>, found: Load<DeliveryPage>) -> AnyView {
     let work = Work::new();
     let fields = view! {
-        <p class="soft">{t("收到过的程序会按 webhook-id 认出重复。", "Programs that had one before know it by its webhook-id.")}</p>
-        {choice("state", t("哪些", "Which"), &states()[1..]).value("failing").required().view(Some(work))}
-        {moment("since", t("从", "From")).view(Some(work))}
-        {moment("until", t("到", "Until")).view(Some(work))}
+        <p class="soft">{t("业务系统可根据 webhook-id 去重。", "Receivers can detect duplicates by webhook-id.")}</p>
+        {choice("state", t("状态", "Status"), &states()[1..]).value("failing").required().view(Some(work))}
+        {moment("since", t("开始时间", "From")).view(Some(work))}
+        {moment("until", t("结束时间", "To")).view(Some(work))}
     };
-    form(work, fields.into_any(), t("重新发送", "Send again"), move |values: Values| {
+    form(work, fields.into_any(), t("重新发送", "Resend"), move |values: Values| {
         let choice = values.text("state");
         let (state, failing) = state_filter(&choice);
         let wanted = ResendRequest {
@@ -141,7 +141,7 @@ fn range(open: RwSignal<bool>, found: Load<DeliveryPage>) -> AnyView {
             toast(&format!(
                 "{}{}",
                 done.resent,
-                t(" 个回调正在重新发送", " callbacks are on their way again")
+                t(" 个回调正在重新发送", " callbacks queued for resending")
             ));
             found.again();
         });
@@ -154,11 +154,7 @@ pub fn one(wanted: &str) -> AnyView {
     let delivery = load(move || get_callback_delivery(&wanted));
     delivery.show(|delivery| {
         let call = delivery.conversation_id.as_ref().map(|conversation| {
-            link(
-                &format!("/conversations/{conversation}"),
-                "phone",
-                t("通话经过", "The conversation"),
-            )
+            link(&format!("/conversations/{conversation}"), "phone", t("通话详情", "Call details"))
         });
         view! { {head(t("回调", "Callback"), "", call.into_any())}{story::one(delivery)} }
             .into_any()

@@ -79,7 +79,8 @@ fn details(call: &Call) -> AnyView {
         .into_iter()
         .filter(|(_, text)| !text.is_empty())
         .map(|(name, text)| (name, text.into_any()));
-    let known = known.chain([(t("通话 ID", "Conversation"), id(&call.conversation_sid))]).collect();
+    let known =
+        known.chain([(t("通话 ID", "Conversation ID"), id(&call.conversation_sid))]).collect();
     view! { <div class="panel">{facts(known)}</div> }.into_any()
 }
 
@@ -93,7 +94,7 @@ fn number(call: &Call) -> String {
 fn columns() -> Vec<Column<Call>> {
     vec![
         column(t("时间", "Time"), "num", |call: &Call| time::when(&call.started_at)),
-        column(t("类型", "Kind"), "", |call| {
+        column(t("类型", "Type"), "", |call| {
             let kind = match call.call_type.as_str() {
                 "1" => "inbound",
                 "2" => "queue",
@@ -103,7 +104,7 @@ fn columns() -> Vec<Column<Call>> {
         }),
         column(t("客户号码", "Customer"), "num", |call| number(call).into_any()),
         column(t("队列", "Queue"), "", |call| call.queue.clone().into_any()),
-        column(t("状态", "State"), "", |call| match call.call_state.as_str() {
+        column(t("状态", "Status"), "", |call| match call.call_state.as_str() {
             "ringing" => badge(Tone::Busy, t("振铃中", "Ringing")),
             "connected" => badge(Tone::Busy, t("通话中", "Talking")),
             _ if call.was_connected => badge(Tone::Good, t("已接通", "Answered")),

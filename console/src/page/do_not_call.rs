@@ -30,16 +30,15 @@ pub fn page() -> AnyView {
     });
     let none = || {
         empty(
-            t("名单上没有号码", "No number is on the list"),
+            t("名单为空", "The list is empty"),
             t(
-                "不愿接到电话的人可以加到这里，所有外呼任务都会跳过。",
-                "Put those here who want no calls: every campaign passes them over.",
+                "添加拒绝来电的号码，所有外呼任务都会跳过这些号码。",
+                "Add the numbers of people who opted out. All campaigns skip them.",
             ),
             nothing(),
         )
     };
-    let about =
-        t("名单上的号码，外呼任务一律不呼叫。", "No campaign calls the numbers of this list.");
+    let about = t("外呼任务不会呼叫名单中的号码。", "Campaigns never call these numbers.");
     view! {
         {head(t("免打扰名单", "Do not call"), about, actions.into_any())}
         {filters(vec![text("number", t("号码", "Number"))])}
@@ -52,8 +51,8 @@ fn columns(may: bool, found: Load<DoNotCallPage>) -> Vec<Column<DoNotCall>> {
     vec![
         column(t("号码", "Number"), "num", |one: &DoNotCall| one.number.clone().into_any()),
         column(t("备注", "Note"), "wide", |one| one.note.clone().into_any()),
-        column(t("添加于", "Added"), "num", |one| time::when(&one.added_at)),
-        column(t("添加者", "By"), "", |one| one.added_by.clone().into_any()),
+        column(t("添加时间", "Added"), "num", |one| time::when(&one.added_at)),
+        column(t("添加人", "Added by"), "", |one| one.added_by.clone().into_any()),
         column_with("", "", move |one: &DoNotCall| {
             let number = one.number.clone();
             let away = move |work: Work| {
@@ -113,7 +112,7 @@ fn upload(found: Load<DoNotCallPage>) -> AnyView {
 fn told(done: &UploadedDoNotCall) -> AnyView {
     let reasons = import::reasons(&done.reasons);
     view! {
-        <p class="num">{done.added}{t(" 个新号码，", " new, ")}{done.known}{t(" 个原来就在，", " already listed, ")}{done.duplicates}{t(" 个重复，", " duplicates, ")}{done.rejected}{t(" 行需要检查。", " rows to check.")}</p>
+        <p class="num">{done.added}{t(" 个新号码，", " new, ")}{done.known}{t(" 个已存在，", " already listed, ")}{done.duplicates}{t(" 个重复，", " duplicates, ")}{done.rejected}{t(" 行需要检查。", " rows to check.")}</p>
         {reasons}
     }
     .into_any()

@@ -15,13 +15,13 @@ pub fn forgotten() -> AnyView {
     let content = move || {
         if asked.get() {
             let text = t(
-                "如果有这个用户，邮件已经发出。请打开其中的链接设置新密码。",
-                "If there is such a user, a mail is on its way. Set another password by the link in it.",
+                "如果该邮箱已注册，重置邮件已发出。请通过邮件中的链接设置新密码。",
+                "If this email address is registered, we have sent it a password reset link.",
             );
             return view! { <p role="status">{text}</p> }.into_any();
         }
-        let email = text("email", t("邮箱", "E-mail")).required().fill("username").view(Some(work));
-        form(work, email, t("发送链接", "Send a link"), move |values: Values| {
+        let email = text("email", t("邮箱", "Email")).required().fill("username").view(Some(work));
+        form(work, email, t("发送重置链接", "Send reset link"), move |values: Values| {
             let forgotten = ForgottenPassword { email: values.text("email") };
             let asking = request_password_reset(&forgotten).without_credential().send();
             work.run(asking, move |()| asked.set(true));
@@ -31,7 +31,7 @@ pub fn forgotten() -> AnyView {
         <main class="door" id="content">
             <h1>{title}</h1>
             {content}
-            <div class="ways"><a href=crate::address::href("/")>{t("返回登录", "Back to signing in")}</a></div>
+            <div class="ways"><a href=crate::address::href("/")>{t("返回登录", "Back to sign-in")}</a></div>
         </main>
     }
     .into_any()

@@ -106,7 +106,7 @@ fn draw(found: &ListPreview, texts: &'static str) -> AnyView {
     let counts = facts(vec![
         (t("有效号码", "Valid numbers"), count(found.numbers)),
         (t("重复", "Duplicates"), count(found.duplicates)),
-        (t("不导入的行", "Rejected rows"), count(found.rejected)),
+        (t("导入失败的行", "Rejected rows"), count(found.rejected)),
     ]);
     let named = found.columns.iter().filter(|one| !one.name.is_empty()).map(role).collect_view();
     let columns = vec![
@@ -128,7 +128,7 @@ fn draw(found: &ListPreview, texts: &'static str) -> AnyView {
 fn role(one: &PreviewColumn) -> AnyView {
     let (tone, word) = match one.role.as_str() {
         "number" => (Tone::Good, t("号码", "numbers")),
-        "content" => (Tone::Good, t("播放内容", "spoken")),
+        "content" => (Tone::Good, t("播报内容", "message")),
         "userdata" => (Tone::Good, t("用户数据", "user data")),
         "area" => (Tone::Good, t("区号", "area code")),
         "note" => (Tone::Good, t("备注", "note")),
@@ -141,7 +141,7 @@ fn role(one: &PreviewColumn) -> AnyView {
 pub fn reasons(lines: &[RejectedLine]) -> AnyView {
     let columns = vec![
         column(t("行", "Line"), "num", |line: &RejectedLine| line.line.into_any()),
-        column(t("原因", "Why"), "wide", |line| line.reason.clone().into_any()),
+        column(t("原因", "Reason"), "wide", |line| line.reason.clone().into_any()),
     ];
     if lines.is_empty() { nothing() } else { table(lines, &columns, None) }
 }

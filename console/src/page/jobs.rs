@@ -16,13 +16,11 @@ use crate::part::{
 use crate::time;
 
 pub fn page() -> AnyView {
-    let about = t(
-        "平台在后台做的事，以及做不成的。",
-        "What the platform does by itself, and what it gave up.",
-    );
+    let about =
+        t("后台任务的队列、死信和定时计划。", "Background job queues, dead letters and schedules.");
     view! {
         {head(t("后台任务", "Jobs"), about, nothing())}
-        {tabs(vec![("queues", t("队列", "Queues")), ("letters", t("已放弃", "Dead letters")), ("schedules", t("定时", "Schedules"))], |tab| match tab {
+        {tabs(vec![("queues", t("队列", "Queues")), ("letters", t("死信", "Dead letters")), ("schedules", t("定时任务", "Schedules"))], |tab| match tab {
             "letters" => letters(),
             "schedules" => schedules(),
             _ => queues(),
@@ -37,7 +35,7 @@ fn none(title: &'static str) -> AnyView {
 
 fn queues() -> AnyView {
     let found = load(list_jobs).every(3);
-    let none = || none(t("没有队列", "There are no queues"));
+    let none = || none(t("暂无队列", "No queues"));
     listing(found, |page: JobQueues| (page.queues, None), move || of_queues(found), None, none)
 }
 
@@ -51,20 +49,22 @@ fn of_queues(found: Load<JobQueues>) -> Vec<Column<JobQueue>> {
             _ => one.waiting.into_any(),
         }),
         column(t("进行中", "Running"), "num", |one| one.running.into_any()),
-        column(t("完成", "Done"), "num", |one| one.done.into_any()),
+        column(t("完成", "Completed"), "num", |one| one.done.into_any()),
         column(t("失败", "Failed"), "num", |one| one.failed.into_any()),
-        column(t("上次", "Last run"), "num", |one| time::when_some(one.last_run_at.as_ref())),
-        column(t("耗时", "Took"), "num", |one| {
+        column(t("上次运行", "Last run"), "num", |one| {
+            time::when_some(one.last_run_at.as_ref())
+        }),
+        column(t("耗时", "Latency"), "num", |one| {
             one.last_duration_ms.map(|ms| format!("{ms} ms")).into_any()
         }),
-        column(t("上次的错误", "Last error"), "wide", |one| {
+        column(t("最近错误", "Last error"), "wide", |one| {
             view! { <small class="soft">{one.last_error.clone()}</small> }.into_any()
         }),
         column_with("", "", move |one: &JobQueue| {
             let name = one.name.clone();
-            button("try", t("现在运行", "Run now"), move |work| {
+            button("try", t("立即运行", "Run now"), move |work| {
                 work.run(run_job(&name).send(), move |()| {
-                    toast(t("已安排", "It is begun"));
+                    toast(t("已加入队列", "Job queued"));
                     found.again();
                 });
             })
@@ -74,31 +74,31 @@ fn of_queues(found: Load<JobQueues>) -> Vec<Column<JobQueue>> {
 
 fn letters() -> AnyView {
     let found = load(|| list_dead_letters().with("limit", "50").with("cursor", &cursor()));
-    let none = || none(t("没有放弃的任务", "Nothing was given up"));
+    let none = || none(t("暂无死信", "No dead letters"));
     let rows = |page: DeadLetterPage| (page.dead_letters, page.next_cursor);
     listing(found, rows, move || of_letters(found), None, none)
 }
 
 fn of_letters(found: Load<DeadLetterPage>) -> Vec<Column<DeadLetter>> {
     vec![
-        column(t("放弃于", "Given up"), "num", |one: &DeadLetter| time::when(&one.at)),
+        column(t("失败时间", "Failed at"), "num", |one: &DeadLetter| time::when(&one.at)),
         column(t("队列", "Queue"), "mono", |one| one.queue.clone().into_any()),
-        column(t("尝试", "Tries"), "num", |one| one.attempts.into_any()),
+        column(t("尝试次数", "Attempts"), "num", |one| one.attempts.into_any()),
         column(t("错误", "Error"), "wide", |one| {
-            let held = one.held.then(|| badge(Tone::Bad, t("已停住", "Held")));
+            let held = one.held.then(|| badge(Tone::Bad, t("已挂起", "Held")));
             view! { <span class="stack">{held}{one.error.clone()}</span> }.into_any()
         }),
-        column(t("内容", "Carries"), "wide", |one| {
+        column(t("内容", "Payload"), "wide", |one| {
             let is_empty = one.payload.as_object().is_none_or(serde_json::Map::is_empty);
             if is_empty { nothing() } else { json(&one.payload) }
         }),
         column_with("", "", move |one: &DeadLetter| {
             let (run, gone) = (one.id.clone(), one.id.clone());
-            let again = button("again", t("重试", "Run again"), move |work| {
+            let again = button("again", t("重试", "Retry"), move |work| {
                 work.run(run_dead_letter(&run).send(), move |()| found.again());
             });
             let what =
-                t("它会从名单上消失，不再重试。", "It leaves the list, and is not tried again.");
+                t("该任务将被删除，不再重试。", "The job is deleted and will not be retried.");
             let delete = confirm(t("删除", "Delete"), what, move |work, open| {
                 work.run(delete_dead_letter(&gone).send(), move |()| {
                     open.set(false);
@@ -115,15 +115,15 @@ fn schedules() -> AnyView {
     let columns = || {
         vec![
             column(t("下次", "Next"), "num", |one: &JobSchedule| time::when(&one.next_at)),
-            column(t("种类", "Kind"), "", |one| match one.kind {
+            column(t("类型", "Type"), "", |one| match one.kind {
                 ScheduledKind::Campaign => t("外呼任务", "Campaign").into_any(),
-                ScheduledKind::CdrExport => t("话单导出", "Export of call records").into_any(),
+                ScheduledKind::CdrExport => t("话单导出", "Call record export").into_any(),
             }),
             column("cron", "mono", |one| one.cron.clone().into_any()),
             column(t("账号", "Account"), "mono", |one| id(&one.account_sid)),
             column("ID", "mono", |one| id(&one.id)),
         ]
     };
-    let none = || none(t("没有定时任务", "Nothing comes by a schedule"));
+    let none = || none(t("暂无定时任务", "No scheduled jobs"));
     listing(found, |page| (page.schedules, page.next_cursor), columns, None, none)
 }

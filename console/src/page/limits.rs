@@ -14,9 +14,9 @@ use crate::{session, words};
 /// What holds for the account now, each rule with who set it.
 pub fn page() -> AnyView {
     let rules = load(get_policy);
-    let none = || empty(t("没有规则", "There are no rules"), "", nothing());
+    let none = || empty(t("暂无规则", "No rules"), "", nothing());
     view! {
-        {head(t("限额", "Limits"), t("对这个账号现在有效的限额和默认值。", "Limits and usual values that hold for this account now."), change())}
+        {head(t("限额", "Limits"), t("当前账号生效的限额和默认值。", "The limits and defaults that apply to this account."), change())}
         {listing(rules, |policy| (policy.rules, None), columns, None, none)}
     }
     .into_any()
@@ -27,7 +27,7 @@ fn change() -> AnyView {
     let above = if session::is_operator() { "accounts" } else { "sub-accounts" };
     session::acting_in().map_or_else(nothing, |account| {
         let to = format!("/{above}/{}", part(&account));
-        link(&to, "settings", t("更改限额", "Change them"))
+        link(&to, "settings", t("修改限额", "Edit limits"))
     })
 }
 
@@ -39,12 +39,12 @@ fn columns() -> Vec<Column<PolicyRule>> {
         column(t("值", "Value"), "num", |rule| match &rule.value {
             Some(serde_json::Value::String(text)) => text.clone().into_any(),
             Some(value) => value.to_string().into_any(),
-            None => t("没有限制", "No limit").into_any(),
+            None => t("不限", "Unlimited").into_any(),
         }),
-        column(t("来自", "Set by"), "", |rule| match rule.set_by {
-            PolicySource::Account => badge(Tone::Good, t("账号", "The account")),
-            PolicySource::Node => badge(Tone::Plain, t("平台", "The platform")),
-            PolicySource::Nobody => badge(Tone::Plain, t("无", "Nobody")),
+        column(t("来源", "Source"), "", |rule| match rule.set_by {
+            PolicySource::Account => badge(Tone::Good, t("账号", "Account")),
+            PolicySource::Node => badge(Tone::Plain, t("平台", "Platform")),
+            PolicySource::Nobody => badge(Tone::Plain, t("未设置", "Not set")),
         }),
     ]
 }
@@ -62,16 +62,16 @@ pub fn defaults() -> AnyView {
         found.map(|one| one.key.clone())
     });
     let about = t(
-        "没有自己限额的账号按平台的默认值。",
-        "An account without limits of its own has the platform's.",
+        "未单独设置限额的账号使用平台默认值。",
+        "Accounts without custom limits use the platform defaults.",
     );
     let none = || {
         let next = t(
-            "有了账号，这里会显示对它有效的默认值。",
-            "With the first one, what holds for it stands here.",
+            "创建账号后即可查看生效的默认值。",
+            "Create an account to see the defaults that apply to it.",
         );
         empty(
-            t("还没有账号", "There are no accounts yet"),
+            t("还没有账号", "No accounts yet"),
             next,
             link("/accounts", "account", t("账号", "Accounts")),
         )
@@ -86,7 +86,7 @@ pub fn defaults() -> AnyView {
     view! {
         {head(t("默认限额", "Default limits"), about, nothing())}
         {move || plain.get().map(usual)}
-        {section(t("各账号自己的限额", "Accounts' own limits"), own)}
+        {section(t("各账号的限额", "Limits by account"), own)}
     }
     .into_any()
 }
@@ -100,8 +100,8 @@ fn usual(account: String) -> AnyView {
             rules.filter(|rule| rule.set_by != PolicySource::Account).collect();
         view! {
             <p class="soft first">{t(
-                "这些值写在节点的设置文件里（calls:）；账号自己的限额在它的文档里更改。",
-                "They stand in the node's settings file, under calls:. An account's own limits are changed in its document.",
+                "默认值在服务器配置文件的 calls: 下设置，可在账号设置中单独覆盖。",
+                "Defaults are set under calls: in the server configuration file. Edit an account to override them.",
             )}</p>
             {table(&rules, &columns(), None)}
         }
@@ -115,19 +115,19 @@ fn limits() -> Vec<Column<AccountResource>> {
             let name = one.document.name.clone().filter(|name| !name.is_empty());
             name.unwrap_or_else(|| one.key.clone()).into_any()
         }),
-        column(t("并发通话", "Calls at once"), "num", |one| {
+        column(t("最大并发数", "Max concurrent calls"), "num", |one| {
             own(one, |limits| limits.max_calls)
         }),
-        column(t("每秒新呼叫", "New calls a second"), "num", |one| {
+        column(t("每秒呼叫上限（CPS）", "CPS limit"), "num", |one| {
             own(one, |limits| limits.max_cps)
         }),
-        column(t("排队的呼叫", "Calls that wait"), "num", |one| {
+        column(t("最大排队数", "Max queued calls"), "num", |one| {
             own(one, |limits| limits.queue_max_len)
         }),
-        column(t("每个被叫每天", "To one callee a day"), "num", |one| {
+        column(t("单个被叫每日上限", "Daily limit per callee"), "num", |one| {
             own(one, |limits| limits.calls_per_callee_a_day)
         }),
-        column(t("每个被叫每周", "A week"), "num", |one| {
+        column(t("单个被叫每周上限", "Weekly limit per callee"), "num", |one| {
             own(one, |limits| limits.calls_per_callee_a_week)
         }),
     ]

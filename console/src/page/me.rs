@@ -21,16 +21,16 @@ pub fn page() -> AnyView {
     let email = me.email.clone();
     let places = load(list_sessions);
     let known = vec![
-        (t("邮箱", "E-mail"), me.email.clone().into_any()),
+        (t("邮箱", "Email"), me.email.clone().into_any()),
         (t("角色", "Role"), words::role(me.role).into_any()),
         (t("账号", "Account"), me.account.map(|account| account.name).into_any()),
     ];
     view! {
         {head(&me.name.unwrap_or(me.email), "", nothing())}
         <div class="panel">{facts(known)}</div>
-        {section(t("第二重验证", "Second factor"), load(get_me).show(|me| second_factor(me.second_factor)))}
+        {section(t("两步验证", "Two-factor authentication"), load(get_me).show(|me| second_factor(me.second_factor)))}
         {section(t("密码", "Password"), password(email, places))}
-        {section(t("已登录的地方", "Where you are signed in"), sessions(places))}
+        {section(t("登录设备", "Active sessions"), sessions(places))}
     }
     .into_any()
 }
@@ -40,23 +40,17 @@ fn password(email: String, places: Load<SessionList>) -> AnyView {
     let fields = view! {
         // For the browser's own store of passwords.
         <input type="email" hidden autocomplete="username" prop:value=email/>
-        {secret("current", t("现在的密码", "Present password")).required().view(Some(work))}
+        {secret("current", t("当前密码", "Current password")).required().view(Some(work))}
         {secret("new", t("新密码", "New password")).hint(t("至少 8 个字符。", "At least 8 characters.")).required().fill("new-password").view(Some(work))}
     };
-    form(
-        work,
-        fields.into_any(),
-        t("更改密码", "Change the password"),
-        move |values: Values| {
-            let password =
-                NewPassword { current: values.exact("current"), new: values.exact("new") };
-            work.run(change_my_password(&password).send(), move |()| {
-                toast(t("密码已更改", "The password is changed"));
-                // It has ended the other sessions.
-                places.again();
-            });
-        },
-    )
+    form(work, fields.into_any(), t("修改密码", "Change password"), move |values: Values| {
+        let password = NewPassword { current: values.exact("current"), new: values.exact("new") };
+        work.run(change_my_password(&password).send(), move |()| {
+            toast(t("密码已修改", "Password changed"));
+            // It has ended the other sessions.
+            places.again();
+        });
+    })
 }
 
 /// Nothing yet, a secret to be confirmed, or the codes that are shown once.
@@ -74,10 +68,10 @@ fn second_factor(is_on: bool) -> AnyView {
         Stage::Off => begin(stage),
         Stage::Begun(begun) => confirm(begun, stage),
         Stage::Codes(codes) => view! {
-            <p>{badge(Tone::Good, t("已启用", "On"))}</p>
+            <p>{badge(Tone::Good, t("已启用", "Enabled"))}</p>
             <p>{t(
-                "请保存这些恢复码：手机丢失时每个可用一次，只显示这一次。",
-                "Keep these recovery codes: each works once when your telephone is lost. They are shown only now.",
+                "请保存这些恢复码，以便在手机丢失时登录。每个恢复码只能使用一次，之后不再显示。",
+                "Save these recovery codes in case you lose your phone. Each works once. They will not be shown again.",
             )}</p>
             {code(&codes.recovery_codes.join("\n"))}
         }
@@ -91,12 +85,12 @@ fn begin(stage: RwSignal<Stage>) -> AnyView {
     let work = Work::new();
     let fields = view! {
         <p class="soft">{t(
-            "登录时除密码外，再要一个身份验证器里的数字。",
-            "Signing in then takes a code of your authenticator besides the password.",
+            "启用后，登录时除密码外还需输入身份验证器中的验证码。",
+            "Requires a code from your authenticator app as well as your password to sign in.",
         )}</p>
         {secret("password", t("密码", "Password")).required().view(Some(work))}
     };
-    form(work, fields.into_any(), t("启用", "Turn it on"), move |values: Values| {
+    form(work, fields.into_any(), t("启用", "Enable"), move |values: Values| {
         let password = OwnPassword { password: values.exact("password") };
         work.run(begin_second_factor(&password).send(), move |begun| {
             stage.set(Stage::Begun(begun));
@@ -107,10 +101,10 @@ fn begin(stage: RwSignal<Stage>) -> AnyView {
 fn confirm(begun: SecondFactor, stage: RwSignal<Stage>) -> AnyView {
     let work = Work::new();
     let fields = view! {
-        <p>{t("在身份验证器里扫码，或输入密钥：", "Scan this with your authenticator, or type the secret:")}</p>
+        <p>{t("请用身份验证器扫描二维码，或输入密钥：", "Scan the QR code with your authenticator app, or enter this key:")}</p>
         {crate::part::qr(&begun.uri)}
         <p><code>{begun.secret.clone()}</code>{copy(&begun.secret)}</p>
-        {text("code", t("它显示的六位数字", "The six digits that it shows")).required().fill("one-time-code").view(Some(work))}
+        {text("code", t("6 位验证码", "6-digit code")).required().fill("one-time-code").view(Some(work))}
     };
     form(work, fields.into_any(), t("确认", "Confirm"), move |values: Values| {
         let first = FirstCode { code: values.text("code") };
@@ -121,10 +115,10 @@ fn confirm(begun: SecondFactor, stage: RwSignal<Stage>) -> AnyView {
 fn remove(stage: RwSignal<Stage>) -> AnyView {
     let work = Work::new();
     let fields = view! {
-        <p>{badge(Tone::Good, t("已启用", "On"))}</p>
+        <p>{badge(Tone::Good, t("已启用", "Enabled"))}</p>
         {secret("password", t("密码", "Password")).required().view(Some(work))}
     };
-    form(work, fields.into_any(), t("停用", "Turn it off"), move |values: Values| {
+    form(work, fields.into_any(), t("停用", "Disable"), move |values: Values| {
         let password = OwnPassword { password: values.exact("password") };
         work.run(remove_second_factor(&password).send(), move |()| stage.set(Stage::Off));
     })
@@ -133,17 +127,21 @@ fn remove(stage: RwSignal<Stage>) -> AnyView {
 fn sessions(places: Load<SessionList>) -> AnyView {
     places.show(move |found| {
         let columns = vec![
-            column(t("程序", "Program"), "wide", |session: &Session| {
+            column(t("浏览器", "Browser"), "wide", |session: &Session| {
                 session.user_agent.clone().into_any()
             }),
-            column(t("地址", "Address"), "num", |session| session.address.clone().into_any()),
-            column(t("登录于", "Signed in"), "num", |session| time::when(&session.created_at)),
+            column(t("IP 地址", "IP address"), "num", |session| {
+                session.address.clone().into_any()
+            }),
+            column(t("登录时间", "Signed in"), "num", |session| {
+                time::when(&session.created_at)
+            }),
             column(t("最近使用", "Last used"), "num", |session| {
                 time::when(&session.last_used_at)
             }),
             column_with("", "", move |session: &Session| {
                 if session.current {
-                    return badge(Tone::Good, t("这里", "Here"));
+                    return badge(Tone::Good, t("当前设备", "Current session"));
                 }
                 let wanted = session.id.clone();
                 button("out", t("退出", "Sign out"), move |work| {

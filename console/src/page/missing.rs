@@ -8,11 +8,11 @@ use crate::part::{empty, head, link, nothing};
 /// An address that leads nowhere.
 pub fn page() -> AnyView {
     view! {
-        {head(t("没有这个页面", "No such page"), "", nothing())}
+        {head(t("页面不存在", "Page not found"), "", nothing())}
         {empty(
-            t("这个地址没有对应的页面", "This address leads nowhere"),
-            t("它可能输错了，或者对象已被删除。", "It may be mistyped, or what it showed is gone."),
-            link("/", "home", t("回到概览", "Go to the overview")),
+            t("该地址没有对应的页面", "There is no page at this URL"),
+            t("地址可能有误，或内容已被删除。", "The URL may be incorrect, or the item may have been deleted."),
+            link("/", "home", t("返回概览", "Back to Overview")),
         )}
     }
     .into_any()
@@ -21,11 +21,11 @@ pub fn page() -> AnyView {
 /// A page whose scope the reader's role has not.
 pub fn not_for_role() -> AnyView {
     view! {
-        {head(t("没有权限", "Not for you"), "", nothing())}
+        {head(t("无权访问", "Access denied"), "", nothing())}
         {empty(
-            t("你的角色看不到这个页面", "Your role does not see this page"),
-            t("账号的所有者或管理员可以更改你的角色。", "The account's owner or an admin can change your role."),
-            link("/me", "user", t("我的角色", "Your role")),
+            t("您的角色无权访问此页面", "Your role cannot access this page"),
+            t("如需访问，请联系账号所有者或管理员调整角色。", "Ask an account owner or admin to change your role."),
+            link("/me", "user", t("查看我的角色", "View your role")),
         )}
     }
     .into_any()
@@ -34,10 +34,10 @@ pub fn not_for_role() -> AnyView {
 /// A page of an account's, for an operator who has chosen none.
 pub fn no_account() -> AnyView {
     view! {
-        {head(t("先选择账号", "Choose an account"), "", nothing())}
+        {head(t("请先选择账号", "Select an account"), "", nothing())}
         {empty(
-            t("这个页面属于某个账号", "This page belongs to an account"),
-            t("在账号列表里选择要进入的账号。", "Choose the one to work in from the list of accounts."),
+            t("此页面需要进入账号后查看", "This page requires an account"),
+            t("请在账号列表中选择要进入的账号。", "Switch to an account from the account list."),
             link("/accounts", "account", t("账号", "Accounts")),
         )}
     }

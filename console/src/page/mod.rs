@@ -91,7 +91,7 @@ fn entries() -> Vec<(&'static str, Vec<Entry>)> {
                 entry("/campaigns", "campaign", t("外呼任务", "Campaigns"), "calls:read"),
                 entry("/batches", "queue", t("批量通知", "Batches"), "calls:read"),
                 entry("/do-not-call", "block", t("免打扰名单", "Do not call"), "calls:read"),
-                entry("/media", "media", t("语音文件", "Media library"), "media:read"),
+                entry("/media", "media", t("语音文件", "Audio files"), "media:read"),
             ],
         ),
         (
@@ -107,7 +107,7 @@ fn entries() -> Vec<(&'static str, Vec<Entry>)> {
             t("号码", "Numbers"),
             vec![
                 entry("/caller-ids", "number", t("显示号码", "Caller IDs"), "settings:read"),
-                entry("/caller-id-pools", "again", t("号码池", "Pools"), "settings:read"),
+                entry("/caller-id-pools", "again", t("号码池", "Caller ID pools"), "settings:read"),
                 entry(
                     "/inbound-numbers",
                     "phone",
@@ -125,7 +125,7 @@ fn entries() -> Vec<(&'static str, Vec<Entry>)> {
                 entry("/voicemail", "voicemail", t("语音留言", "Voicemail"), "recordings:read"),
                 entry("/agents", "agent", t("坐席", "Agents"), "settings:read"),
                 entry("/queues", "queue", t("队列", "Queues"), "settings:read"),
-                entry("/flows", "flow", t("语音导航", "Flows"), "settings:read"),
+                entry("/flows", "flow", t("语音导航", "IVR flows"), "settings:read"),
                 entry("/schedules", "clock", t("工作时间", "Schedules"), "settings:read"),
             ],
         ),
@@ -136,7 +136,7 @@ fn entries() -> Vec<(&'static str, Vec<Entry>)> {
                 entry("/sub-accounts", "account", t("子账号", "Sub-accounts"), "accounts:manage"),
                 entry("/usage", "usage", t("用量", "Usage"), "calls:read"),
                 entry("/limits", "settings", t("限额", "Limits"), "settings:read"),
-                entry("/audit", "audit", t("审计", "Audit"), "audit:read"),
+                entry("/audit", "audit", t("审计日志", "Audit log"), "audit:read"),
             ],
         ),
         (

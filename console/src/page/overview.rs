@@ -20,7 +20,7 @@ const SPANS: &[(&str, &str, &str)] = &[("", "24 小时", "24 hours"), ("168", "7
 
 pub fn page() -> AnyView {
     let overview = load(|| get_overview().with_asked(&["hours"])).every(5);
-    let try_it = way(t("打一个电话试试", "Try a call"));
+    let try_it = way(t("发起测试呼叫", "Make a test call"));
     view! {
         {head(t("概览", "Overview"), "", try_it)}
         {overview.show(draw)}
@@ -33,12 +33,12 @@ fn draw(overview: Overview) -> AnyView {
     let quiet = hours.iter().all(|hour| hour.calls == 0) && live.conversations == 0;
     if quiet && lately.is_empty() {
         return empty(
-            t("这里会显示通话情况", "How your calls go will stand here"),
+            t("暂无通话数据", "No calls yet"),
             t(
-                "还没有通话。打一个电话试试，几秒后就能看到它的全过程。",
-                "There have been no calls yet. Try one: seconds later you see all that happened to it.",
+                "发起一次测试呼叫，即可查看通话过程和统计数据。",
+                "Make a test call to see its timeline and statistics.",
             ),
-            way(t("打一个电话", "Make a call")),
+            way(t("发起测试呼叫", "Make a test call")),
         );
     }
     let failing = !callbacks.failing.is_empty();
@@ -57,24 +57,23 @@ fn figures(live: &LiveLoad, today: &CallDay, callbacks: &CallbackHealth) -> AnyV
         let about = format!("{} / {most}", live.calls);
         view! { <meter min="0" max="1" high="0.9" optimum="0" value=share aria-label=about></meter> }
     });
-    let limit = live.max_calls.map(|most| format!("{}{most}", t("上限 ", "of at most ")));
-    let queued = (live.queued > 0)
-        .then(|| format!("{}{}", live.queued, t(" 个在排队", " waiting for a line")));
+    let limit = live.max_calls.map(|most| format!("{}{most}", t("上限 ", "Limit: ")));
+    let queued = (live.queued > 0).then(|| format!("{}{}", live.queued, t(" 个排队中", " queued")));
     let rate =
         today.answer_rate.map_or_else(|| "—".to_owned(), |rate| format!("{:.1} %", rate * 100.0));
     let answered = format!("{} / {}", today.answered, today.calls);
     let mean = if today.answered == 0 { 0.0 } else { today.talk_s as f64 / today.answered as f64 };
     let talked = time::length(today.talk_s as f64);
-    let mean = format!("{}{}", t("平均 ", "mean "), time::length(mean));
+    let mean = format!("{}{}", t("平均 ", "average "), time::length(mean));
     let pending = callbacks.pending.map(|pending| {
         let note = if callbacks.failing.is_empty() {
-            t("都能送达", "all receivers answer").to_owned()
+            t("推送正常", "No delivery failures").to_owned()
         } else {
-            format!("{}{}", callbacks.failing.len(), t(" 个地址在失败", " failing"))
+            format!("{}{}", callbacks.failing.len(), t(" 个地址推送失败", " failing"))
         };
         figure(
             Some("/callbacks"),
-            t("待送达回调", "Callbacks under way"),
+            t("待送达回调", "Pending callbacks"),
             pending.to_string(),
             note.into_any(),
         )
@@ -92,7 +91,7 @@ fn figures(live: &LiveLoad, today: &CallDay, callbacks: &CallbackHealth) -> AnyV
 
 fn receivers(callbacks: CallbackHealth) -> AnyView {
     let lines = callbacks.failing.into_iter().map(|receiver| {
-        let state = if receiver.disabled { badge(Tone::Bad, t("已停用", "Disabled")) } else { badge(Tone::Warn, t("失败中", "Failing")) };
+        let state = if receiver.disabled { badge(Tone::Bad, t("已停用", "Disabled")) } else { badge(Tone::Warn, t("推送失败", "Failing")) };
         view! {
             <li>
                 {state}<code>{receiver.url}</code><span class="soft">{receiver.last_error}</span>
@@ -101,9 +100,9 @@ fn receivers(callbacks: CallbackHealth) -> AnyView {
         }
         .into_any()
     });
-    let all = link("/callbacks?state=failing", "", t("查看失败的回调", "See failed callbacks"));
+    let all = link("/callbacks?state=failing", "", t("查看失败的回调", "View failed callbacks"));
     section(
-        t("回调送不到", "Callbacks do not get through"),
+        t("回调推送失败", "Callback delivery failures"),
         view! { <ul class="panel lines">{lines.collect_view()}</ul>{all} }.into_any(),
     )
 }
@@ -150,7 +149,7 @@ fn chart(hours: Vec<CallHour>) -> AnyView {
             {bars(&about, drawn.collect())}
         </div>
     };
-    section(t("每小时通话量", "Calls by the hour"), content.into_any())
+    section(t("每小时通话量", "Calls per hour"), content.into_any())
 }
 
 fn failures(lately: Vec<FailedConversation>) -> AnyView {
@@ -159,11 +158,11 @@ fn failures(lately: Vec<FailedConversation>) -> AnyView {
     }
     let columns = vec![
         column(t("时间", "Time"), "num", |failed: &FailedConversation| time::when(&failed.at)),
-        column(t("被叫", "Called"), "num", |failed| failed.to.clone().into_any()),
-        column(t("类型", "Kind"), "", |failed| words::kind(&failed.kind).into_any()),
+        column(t("被叫", "Callee"), "num", |failed| failed.to.clone().into_any()),
+        column(t("类型", "Type"), "", |failed| words::kind(&failed.kind).into_any()),
         column(t("原因", "Reason"), "wide", |failed| said(&failed.reason).into_any()),
     ];
     let open: fn(&FailedConversation) -> String =
         |failed| format!("/conversations/{}", failed.conversation_id);
-    section(t("最近未接通", "Not answered lately"), table(&lately, &columns, Some(open)))
+    section(t("最近未接通", "Recent unanswered calls"), table(&lately, &columns, Some(open)))
 }

@@ -17,22 +17,22 @@ pub fn page() -> AnyView {
         request.with_asked(&["conversationId"]).with_instants(&["since", "until"])
     });
     let fields = vec![
-        moment("since", t("从", "From")),
-        moment("until", t("到", "Until")),
-        text("conversationId", t("通话 ID", "Conversation")),
+        moment("since", t("开始时间", "From")),
+        moment("until", t("结束时间", "To")),
+        text("conversationId", t("通话 ID", "Conversation ID")),
     ];
     let none = || {
         empty(
-            t("没有录音", "There are no recordings"),
+            t("暂无录音", "No recordings"),
             t(
-                "点击呼叫的请求里带上 record，通话就会录音。",
-                "Click-to-call records where its request asks for it by record.",
+                "在点击呼叫请求中设置 record 即可录音。",
+                "Set record in a click-to-call request to record the call.",
             ),
             nothing(),
         )
     };
     view! {
-        {head(t("录音", "Recordings"), t("通话的录音，最新的在前。", "Of calls, newest first."), nothing())}
+        {head(t("录音", "Recordings"), t("通话录音，按时间倒序排列。", "Call recordings, newest first."), nothing())}
         {filters(fields)}
         {listing(found, |page| (page.recordings, page.next_cursor), columns, Some(|one| format!("/conversations/{}", one.conversation_id)), none)}
     }
@@ -41,12 +41,14 @@ pub fn page() -> AnyView {
 
 fn columns() -> Vec<Column<Recording>> {
     vec![
-        column(t("开始", "Began"), "num", |one: &Recording| time::when(&one.created_at)),
-        column(t("时长", "Length"), "num", |one| {
+        column(t("开始时间", "Start time"), "num", |one: &Recording| {
+            time::when(&one.created_at)
+        }),
+        column(t("时长", "Duration"), "num", |one| {
             time::length(one.duration_ms as f64 / 1_000.0).into_any()
         }),
-        column(t("状态", "State"), "", state),
-        column(t("通话", "Conversation"), "mono", |one| id(&one.conversation_id)),
+        column(t("状态", "Status"), "", state),
+        column(t("通话 ID", "Conversation ID"), "mono", |one| id(&one.conversation_id)),
         column("", "", |one| {
             if one.state != "ready" {
                 return nothing();
@@ -63,8 +65,8 @@ fn columns() -> Vec<Column<Recording>> {
 
 fn state(one: &Recording) -> AnyView {
     match one.state.as_str() {
-        "writing" => badge(Tone::Busy, t("录音中", "Being written")),
-        "ready" => badge(Tone::Good, t("可以听", "Ready")),
+        "writing" => badge(Tone::Busy, t("录音中", "Recording")),
+        "ready" => badge(Tone::Good, t("已生成", "Ready")),
         "deleted" => badge(Tone::Plain, t("已删除", "Deleted")),
         _ => badge(Tone::Bad, t("失败", "Failed")),
     }

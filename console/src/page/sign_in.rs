@@ -43,7 +43,7 @@ pub fn sign_in() -> AnyView {
         .into_any()
     };
     let fields = view! {
-        {text("email", t("邮箱", "E-mail")).required().fill("username").view(Some(work))}
+        {text("email", t("邮箱", "Email")).required().fill("username").view(Some(work))}
         {secret("password", t("密码", "Password")).required().view(Some(work))}
         {further}
     };
@@ -75,8 +75,8 @@ pub fn sign_in() -> AnyView {
 
 fn second_factor(work: Work) -> AnyView {
     let hint = t(
-        "身份验证器里的六位数字，或一个恢复码。",
-        "The six digits of your authenticator, or a recovery code.",
+        "身份验证器中的 6 位验证码，或恢复码。",
+        "The 6-digit code from your authenticator app, or a recovery code.",
     );
     text("code", t("验证码", "Code")).hint(hint).required().fill("one-time-code").view(Some(work))
 }
@@ -92,26 +92,26 @@ fn refused() -> AnyView {
     let (title, next) = match code.as_str() {
         "" => return nothing(),
         "provider_refused" => (
-            t("单点登录没有确认你的身份", "The sign-in provider did not vouch for you"),
+            t("单点登录未能验证您的身份", "Single sign-on could not verify your identity"),
             t(
-                "请重试；仍不成功时，请管理员邀请你在那里使用的邮箱；如果你的单点登录账号重建过，请重置密码。",
-                "Try again, or ask an admin to invite the address that you use there. If your account at the provider was recreated, reset your password.",
+                "请重试，或请管理员邀请您用于单点登录的邮箱。如果单点登录账号曾重新创建，请重置密码。",
+                "Try again, or ask an admin to invite the email address that you use with the provider. If your account at the provider was recreated, reset your password.",
             ),
         ),
         "provider_unreachable" => (
-            t("连接不到单点登录服务", "The sign-in provider cannot be reached"),
+            t("无法连接单点登录服务", "Cannot connect to the single sign-on provider"),
             t("请稍后重试，或使用密码登录。", "Try again later, or sign in with a password."),
         ),
         "choose_account" => (
-            t("你的邮箱属于多个账号", "Your address is a user of several accounts"),
-            t(
-                "请在下面填写要登录的账号，再继续。",
-                "Name the one to sign in to below, then go on.",
-            ),
+            t("您的邮箱属于多个账号", "Your email address belongs to several accounts"),
+            t("请在下方填写要登录账号的 AccountSid。", "Enter the AccountSid below to continue."),
         ),
         _ => (
-            t("登录没有成功", "The sign-in failed"),
-            t("下面的代码说明原因和办法。", "The code below says why, and what to do."),
+            t("登录失败", "Sign-in failed"),
+            t(
+                "点击下方的错误码查看原因和解决方法。",
+                "Open the error code below for the cause and solution.",
+            ),
         ),
     };
     let mut failure = Failure::told(title, next);
@@ -128,8 +128,8 @@ fn ways() -> AnyView {
     let account = RwSignal::new(kept);
     let which = asks.then(|| {
         let hint = t(
-            "账号的编号，管理员可以告诉你；平台运营人员留空。",
-            "The account's number: an admin can tell you. The platform's operators leave it empty.",
+            "可向管理员获取 AccountSid。平台运营人员请留空。",
+            "Ask an admin for the AccountSid. Platform operators leave this empty.",
         );
         let field = text("accountSid", "AccountSid").hint(hint).value(&account.get_untracked());
         view! { <div on:input=move |event| account.set(event_target_value(&event))>{field.view(None)}</div> }

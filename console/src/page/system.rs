@@ -14,7 +14,7 @@ use crate::time;
 pub fn page() -> AnyView {
     let system = load(get_system).every(5);
     let open = RwSignal::new(false);
-    let title = t("运营人员丢了第二重验证", "An operator lost the second factor");
+    let title = t("重置运营人员的两步验证", "Reset operator 2FA");
     let help = view! {
         <button type="button" on:click=move |_| open.set(true)>{icon("key")}{title}</button>
         {dialog(open, title, move || without_factor(open))}
@@ -30,18 +30,18 @@ pub fn page() -> AnyView {
 fn without_factor(open: RwSignal<bool>) -> AnyView {
     let work = Work::new();
     let what = t(
-        "对方只用密码就能登录，直到重新设置。请先确认是本人。",
-        "They sign in with the password alone until they set another. Make sure that it is them who ask.",
+        "重新启用两步验证前，该用户仅凭密码即可登录。请先核实其身份。",
+        "The operator can then sign in with only a password until 2FA is set up again. Verify their identity first.",
     );
-    let email = text("email", t("对方的邮箱", "Their e-mail")).hint(what).required();
+    let email = text("email", t("运营人员邮箱", "Operator's email")).hint(what).required();
     form(
         work,
         email.view(Some(work)),
-        t("关闭第二重验证", "Turn it off"),
+        t("关闭两步验证", "Disable 2FA"),
         move |values: Values| {
             work.run(remove_operator_second_factor(&values.text("email")).send(), move |()| {
                 open.set(false);
-                toast(t("已关闭", "It is off"));
+                toast(t("两步验证已关闭", "Two-factor authentication disabled"));
             });
         },
     )
@@ -62,21 +62,25 @@ fn draw(system: SystemStatus) -> AnyView {
         ),
         (t("数据库", "Database"), database.into_any()),
         (t("磁盘", "Disk"), disk.unwrap_or_else(|| "—".into_any())),
-        (t("配置版本", "Configuration"), system.config.version.into_any()),
+        (t("配置版本", "Configuration version"), system.config.version.into_any()),
     ];
     let columns = vec![
         column(t("节点", "Node"), "mono", |node: &NodeStatus| node.node.clone().into_any()),
-        column(t("状态", "State"), "", |node| {
+        column(t("状态", "Status"), "", |node| {
             if node.is_alive {
-                badge(Tone::Good, t("正常", "Alive"))
+                badge(Tone::Good, t("正常", "Online"))
             } else {
-                badge(Tone::Bad, t("没有响应", "Silent"))
+                badge(Tone::Bad, t("无响应", "Unresponsive"))
             }
         }),
-        column(t("职责", "Does"), "", |node| node.roles.join(t("、", ", ")).into_any()),
+        column(t("角色", "Roles"), "", |node| node.roles.join(t("、", ", ")).into_any()),
         column(t("版本", "Version"), "", |node| node.version.clone().into_any()),
-        column(t("启动于", "Started"), "num", |node| time::when_some(node.started_at.as_ref())),
-        column(t("租约至", "Lease until"), "num", |node| time::when(&node.lease_until)),
+        column(t("启动时间", "Started"), "num", |node| {
+            time::when_some(node.started_at.as_ref())
+        }),
+        column(t("租约到期时间", "Lease expires"), "num", |node| {
+            time::when(&node.lease_until)
+        }),
     ];
     view! {
         <div class="panel">{facts(known)}</div>

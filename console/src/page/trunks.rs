@@ -15,17 +15,17 @@ pub fn page() -> AnyView {
     let make = || link("/trunk-documents/~new", "plus", t("新增线路", "New trunk"));
     let none = move || {
         empty(
-            t("还没有线路", "There are no trunks yet"),
+            t("还没有线路", "No trunks yet"),
             t(
-                "线路连接运营商。有了它才能呼出。",
-                "A trunk leads to a carrier. Without one nothing is called.",
+                "线路用于对接运营商，至少需要一条线路才能外呼。",
+                "A trunk connects to a carrier. Outbound calls need at least one.",
             ),
             make(),
         )
     };
     let actions = view! { {link("/routes", "flow", t("路由", "Routes"))}{make()} };
     view! {
-        {head(t("线路", "Trunks"), t("运营商线路的状态和实时负载。", "Carriers: how they are, and what they carry now."), actions.into_any())}
+        {head(t("线路", "Trunks"), t("运营商线路的状态和实时负载。", "Status and current load of carrier trunks."), actions.into_any())}
         {listing(trunks, |list| (list.trunks, None), move || columns(trunks), Some(|one: &Trunk| format!("/trunks/{}", one.name)), none)}
     }
     .into_any()
@@ -34,11 +34,11 @@ pub fn page() -> AnyView {
 fn columns(trunks: Load<TrunkList>) -> Vec<Column<Trunk>> {
     vec![
         column(t("线路", "Trunk"), "", |one: &Trunk| one.name.clone().into_any()),
-        column(t("状态", "State"), "", state),
+        column(t("状态", "Status"), "", state),
         column(t("通话", "Calls"), "num", |one| of(one.load.calls, one.load.max_calls)),
-        column(t("每秒呼叫", "A second"), "num", |one| of(one.load.cps, one.load.max_cps)),
-        column(t("接通率", "Answered"), "num", |one| rate(one).into_any()),
-        column(t("往返", "Round trip"), "num", |one| round_trip(one).into_any()),
+        column(t("每秒呼叫", "CPS"), "num", |one| of(one.load.cps, one.load.max_cps)),
+        column(t("接通率", "Answer rate"), "num", |one| rate(one).into_any()),
+        column(t("往返时延", "Round-trip time"), "num", |one| round_trip(one).into_any()),
         column_with("", "", move |one: &Trunk| switch(one, move |_| trunks.again())),
     ]
 }
@@ -60,12 +60,12 @@ fn round_trip(one: &Trunk) -> String {
 
 fn state(one: &Trunk) -> AnyView {
     if one.draining {
-        return badge(Tone::Warn, t("停止新呼叫", "No new calls"));
+        return badge(Tone::Warn, t("停止新呼叫", "Draining"));
     }
     match one.state {
         TrunkState::Up => badge(Tone::Good, t("正常", "Up")),
         TrunkState::Down => badge(Tone::Bad, t("中断", "Down")),
-        TrunkState::Unknown => badge(Tone::Plain, t("未知", "Not known yet")),
+        TrunkState::Unknown => badge(Tone::Plain, t("未知", "Unknown")),
         TrunkState::Disabled => badge(Tone::Plain, t("停用", "Disabled")),
     }
 }
@@ -104,31 +104,31 @@ fn draw(one: Trunk, trunk: Load<Trunk>) -> AnyView {
         view! { <span class="stack">{badge(tone, &registration.state)}{text}</span> }.into_any()
     });
     let known = vec![
-        (t("状态", "State"), view! { <span class="stack">{state(&one)}{why}</span> }.into_any()),
+        (t("状态", "Status"), view! { <span class="stack">{state(&one)}{why}</span> }.into_any()),
         (
             t("地址", "Address"),
             view! { <code>{one.address.clone()}" "{one.transport.clone()}</code> }.into_any(),
         ),
         (t("通话", "Calls"), of(one.load.calls, one.load.max_calls)),
-        (t("每秒呼叫", "A second"), of(one.load.cps, one.load.max_cps)),
-        (t("接通率", "Answered"), rate(&one).into_any()),
-        (t("探活往返", "Round trip"), round_trip(&one).into_any()),
+        (t("每秒呼叫", "CPS"), of(one.load.cps, one.load.max_cps)),
+        (t("接通率", "Answer rate"), rate(&one).into_any()),
+        (t("往返时延", "Round-trip time"), round_trip(&one).into_any()),
         (t("注册", "Registration"), registered.unwrap_or_else(|| "—".into_any())),
         (t("呼出", "Dialled"), one.counts.dialled.into_any()),
-        (t("换线重拨", "Tried elsewhere"), one.counts.failed_over.into_any()),
-        (t("被跳过", "Passed over"), one.counts.skipped.into_any()),
+        (t("换线重拨", "Failovers"), one.counts.failed_over.into_any()),
+        (t("跳过次数", "Skipped"), one.counts.skipped.into_any()),
     ];
     let failed: Vec<(String, u64)> = one.counts.failed_by_code.into_iter().collect();
     let columns = vec![
         column(t("SIP 状态", "SIP status"), "num", |(code, _): &(String, u64)| {
             code.clone().into_any()
         }),
-        column(t("次数", "Times"), "num", |(_, count)| (*count).into_any()),
+        column(t("次数", "Count"), "num", |(_, count)| (*count).into_any()),
     ];
     let failed = if failed.is_empty() {
         nothing()
     } else {
-        section(t("未接通的原因", "Why calls were not answered"), table(&failed, &columns, None))
+        section(t("未接通原因", "Failure reasons"), table(&failed, &columns, None))
     };
     view! { {head(&one.name, "", actions.into_any())}<div class="panel">{facts(known)}</div>{failed} }
         .into_any()

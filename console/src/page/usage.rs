@@ -24,7 +24,7 @@ struct Day {
 pub fn page() -> AnyView {
     let overview = load(|| get_overview().with("hours", HOURS));
     view! {
-        {head(t("用量", "Usage"), t("最近 31 天的呼叫和通话时长。", "Calls and talk time of the last 31 days."), nothing())}
+        {head(t("用量", "Usage"), t("最近 31 天的呼叫和通话时长。", "Calls and talk time in the last 31 days."), nothing())}
         {overview.show(draw)}
     }
     .into_any()
@@ -58,11 +58,11 @@ fn draw(overview: Overview) -> AnyView {
         (t("呼叫", "Calls"), view! { <strong class="num">{calls}</strong> }.into_any()),
         (t("接听", "Answered"), view! { <strong class="num">{answered}</strong> }.into_any()),
         (
-            t("通话分钟", "Minutes talked"),
+            t("通话分钟数", "Talk time (min)"),
             view! { <strong class="num">{minutes(talk_s)}</strong> }.into_any(),
         ),
     ];
-    let about = format!("{calls}{}", t(" 通呼叫，按天", " calls by the day"));
+    let about = format!("{calls}{}", t(" 通呼叫，按天统计", " calls, by day"));
     let drawn = days.iter().enumerate().map(|(at, day)| Bar {
         label: if at % 5 == 0 {
             day.day.get(5..).unwrap_or_default().to_owned()
@@ -81,11 +81,11 @@ fn draw(overview: Overview) -> AnyView {
                 .map(|day| format!("{},{},{},{}\n", day.day, day.calls, day.answered, day.talk_s)),
         )
         .collect();
-    let take = button("export", t("下载 CSV", "As CSV"), move |_| {
+    let take = button("export", t("下载 CSV", "Download CSV"), move |_| {
         save("usage.csv", file.as_bytes(), "text/csv");
     });
     let columns = vec![
-        column(t("日期", "Day"), "num", |day: &Day| day.day.clone().into_any()),
+        column(t("日期", "Date"), "num", |day: &Day| day.day.clone().into_any()),
         column(t("呼叫", "Calls"), "num", |day| day.calls.into_any()),
         column(t("接听", "Answered"), "num", |day| day.answered.into_any()),
         column(t("通话时长", "Talk time"), "num", |day| {
@@ -94,7 +94,7 @@ fn draw(overview: Overview) -> AnyView {
     ];
     view! {
         <div class="panel summary">{facts(known)}{bars(&about, drawn)}</div>
-        {section(t("每天", "By the day"), view! { {table(&rows, &columns, None)}<p class="right">{take}</p> }.into_any())}
+        {section(t("每日用量", "Daily usage"), view! { {table(&rows, &columns, None)}<p class="right">{take}</p> }.into_any())}
     }
     .into_any()
 }

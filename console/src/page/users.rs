@@ -25,14 +25,14 @@ pub fn page() -> AnyView {
     Effect::new(move |_| changing.set(chosen.read().is_some()));
     let files = link("/user-documents", "docs", "YAML");
     view! {
-        {head(t("用户", "Users"), t("谁能登录，能做什么。", "Who may sign in, and do what."), view! { {files}{invite} }.into_any())}
-        {dialog(open, t("邀请用户", "Invite somebody"), move || invitation(invitations))}
+        {head(t("用户", "Users"), t("控制台用户及其角色。", "Console users and their roles."), view! { {files}{invite} }.into_any())}
+        {dialog(open, t("邀请用户", "Invite user"), move || invitation(invitations))}
         {dialog(changing, t("用户", "User"), move || {
             chosen.get().map(|user| change(user, changing, users)).into_any()
         })}
         {listing(users, |list| (list.users, None), move || columns(chosen), None, nothing)}
         {invitations.show(move |list| if list.invitations.is_empty() { nothing() } else {
-            section(t("等待接受的邀请", "Invitations not accepted yet"), table(&list.invitations, &invited(invitations), None))
+            section(t("待接受的邀请", "Pending invitations"), table(&list.invitations, &invited(invitations), None))
         })}
     }
     .into_any()
@@ -40,33 +40,33 @@ pub fn page() -> AnyView {
 
 fn columns(chosen: RwSignal<Option<User>>) -> Vec<Column<User>> {
     vec![
-        column(t("邮箱", "E-mail"), "", |user: &User| user.email.clone().into_any()),
+        column(t("邮箱", "Email"), "", |user: &User| user.email.clone().into_any()),
         column(t("姓名", "Name"), "", |user| user.name.clone().into_any()),
         column(t("角色", "Role"), "", |user| words::role(user.role).into_any()),
-        column(t("状态", "State"), "", |user| match user.state {
+        column(t("状态", "Status"), "", |user| match user.state {
             UserState::Active => badge(Tone::Good, t("正常", "Active")),
             UserState::Invited => badge(Tone::Busy, t("已邀请", "Invited")),
             UserState::Disabled => badge(Tone::Plain, t("已停用", "Disabled")),
         }),
-        column(t("第二重验证", "Second factor"), "", |user| {
+        column(t("两步验证", "Two-factor authentication"), "", |user| {
             if user.second_factor {
-                badge(Tone::Good, t("已启用", "On"))
+                badge(Tone::Good, t("已启用", "Enabled"))
             } else {
-                badge(Tone::Plain, t("未启用", "Off"))
+                badge(Tone::Plain, t("未启用", "Disabled"))
             }
         }),
-        column(t("最近登录", "Last signed in"), "num", |user| {
+        column(t("最近登录", "Last sign-in"), "num", |user| {
             time::when_some(user.last_sign_in_at.as_ref())
         }),
         column_with("", "", move |user: &User| {
             if session::me().is_some_and(|me| me.email == user.email) {
-                return badge(Tone::Good, t("您自己", "You"));
+                return badge(Tone::Good, t("当前用户", "You"));
             }
             if !may_give(user.role) {
                 return nothing();
             }
             let user = user.clone();
-            view! { <button type="button" on:click=move |_| chosen.set(Some(user.clone()))>{icon("settings")}{t("更改", "Change")}</button> }.into_any()
+            view! { <button type="button" on:click=move |_| chosen.set(Some(user.clone()))>{icon("settings")}{t("编辑", "Edit")}</button> }.into_any()
         }),
     ]
 }
@@ -95,8 +95,8 @@ pub fn role_named(name: &str) -> Option<Role> {
 /// What each role may do, in a sentence.
 const fn about_roles() -> (&'static str, &'static str) {
     (
-        "所有者能做一切，也管理子账号；管理员能做账号里的一切；分析员只看；班长还能呼叫并看到完整号码；坐席只呼叫。",
-        "Owners do everything, sub-accounts included; admins everything in the account; analysts look; supervisors call too and see whole numbers; agents only call.",
+        "所有者：全部权限，含子账号管理。管理员：本账号的全部权限。分析员：只读。班长：另可发起呼叫、查看完整号码。坐席：仅可呼叫。",
+        "Owner: full access, including sub-accounts. Admin: full access to this account. Analyst: read-only. Supervisor: can also place calls and view full numbers. Agent: calls only.",
     )
 }
 
@@ -107,7 +107,7 @@ fn invitation(invitations: Load<InvitationList>) -> AnyView {
         None => {
             let (zh, en) = about_roles();
             let fields = view! {
-                {text("email", t("邮箱", "E-mail")).required().view(Some(work))}
+                {text("email", t("邮箱", "Email")).required().view(Some(work))}
                 {text("name", t("姓名", "Name")).view(Some(work))}
                 {choice("role", t("角色", "Role"), &roles()).value("admin").hint(t(zh, en)).required().view(Some(work))}
             };
@@ -129,10 +129,10 @@ fn passed_on(email: &str, url: &str) -> AnyView {
     let options = load(|| get_sign_in_options().without_credential());
     let mailed = move || {
         let sends_mail = options.get().is_some_and(|options| options.mail);
-        sends_mail.then(|| view! { <p class="soft">{t("平台也会用邮件发送它。", "It goes to them by mail, too.")}</p> })
+        sends_mail.then(|| view! { <p class="soft">{t("该链接也会通过邮件发送。", "The link is also sent by email.")}</p> })
     };
     view! {
-        <p>{t("把这个链接交给 ", "Pass this link on to ")}<strong>{email.to_owned()}</strong>{t("。它只能用一次，并会过期。", ". It works once, and runs out.")}</p>
+        <p>{t("请将此链接发给 ", "Send this link to ")}<strong>{email.to_owned()}</strong>{t("。链接仅在有效期内可使用一次。", ". It can be used once, before it expires.")}</p>
         {code(url)}
         {mailed}
     }
@@ -141,16 +141,16 @@ fn passed_on(email: &str, url: &str) -> AnyView {
 
 fn invited(invitations: Load<InvitationList>) -> Vec<Column<Invitation>> {
     vec![
-        column(t("邮箱", "E-mail"), "", |one: &Invitation| one.email.clone().into_any()),
+        column(t("邮箱", "Email"), "", |one: &Invitation| one.email.clone().into_any()),
         column(t("角色", "Role"), "", |one| {
             let role = Role::ALL.iter().copied().find(|role| role.as_str() == one.role.as_str());
             role.map(words::role).into_any()
         }),
-        column(t("邀请者", "By"), "", |one| one.invited_by.clone().into_any()),
-        column(t("有效至", "Holds until"), "num", |one| time::when(&one.expires_at)),
+        column(t("邀请人", "Invited by"), "", |one| one.invited_by.clone().into_any()),
+        column(t("过期时间", "Expires"), "num", |one| time::when(&one.expires_at)),
         column_with("", "", move |one: &Invitation| {
             let id = one.id.clone();
-            button("cross", t("撤回", "Withdraw"), move |work| {
+            button("cross", t("撤回", "Revoke"), move |work| {
                 work.run(withdraw_invitation(&id).send(), move |()| invitations.again());
             })
         }),
@@ -172,7 +172,7 @@ fn change(user: User, open: RwSignal<bool>, users: Load<UserList>) -> AnyView {
         <p><strong>{email.clone()}</strong></p>
         {text("name", t("姓名", "Name")).value(user.name.as_deref().unwrap_or_default()).view(Some(work))}
         {choice("role", t("角色", "Role"), &roles()).value(user.role.as_str()).hint(t(zh, en)).required().view(Some(work))}
-        {crate::part::check("active", t("可以登录", "May sign in")).value(if is_active { "true" } else { "" }).view(Some(work))}
+        {crate::part::check("active", t("允许登录", "Allow sign-in")).value(if is_active { "true" } else { "" }).view(Some(work))}
     };
     let send = move |values: Values| {
         let change = UserChange {
@@ -186,18 +186,18 @@ fn change(user: User, open: RwSignal<bool>, users: Load<UserList>) -> AnyView {
         });
     };
     let new_password =
-        button("key", t("重设密码的链接", "A link for a new password"), move |work| {
+        button("key", t("生成密码重置链接", "Create password reset link"), move |work| {
             work.run(reset_user_password(&reset).send(), move |made| link.set(Some(made.url)));
         });
     let no_factor = user.second_factor.then(|| {
-        button("", t("关闭第二重验证", "Turn off the second factor"), move |work| {
+        button("", t("关闭两步验证", "Disable 2FA"), move |work| {
             work.run(remove_user_second_factor(&factor).send(), move |()| {
-                toast(t("已关闭", "It is off"));
+                toast(t("两步验证已关闭", "Two-factor authentication disabled"));
                 users.again();
             });
         })
     });
-    let what = t("此人将不能再登录。", "They will not be able to sign in any more.");
+    let what = t("该用户将无法再登录。", "This user will no longer be able to sign in.");
     let remove = confirm(t("移除", "Remove"), what, move |work, sure| {
         work.run(remove_user(&gone).send(), move |()| {
             sure.set(false);

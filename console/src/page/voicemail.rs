@@ -35,9 +35,9 @@ pub fn page() -> AnyView {
     };
     let states = [("", t("全部", "All")), ("true", t("未听", "Unheard"))];
     view! {
-        {head(t("语音留言", "Voicemail"), t("客户的留言，最新的在前。", "Messages from callers, newest first."), button("again", t("刷新", "Refresh"), move |_| found.again()))}
+        {head(t("语音留言", "Voicemail"), t("客户留言，按时间倒序排列。", "Messages from callers, newest first."), button("again", t("刷新", "Refresh"), move |_| found.again()))}
         <div class="between">
-            {filters(vec![choice("unheard", t("状态", "State"), &states)])}
+            {filters(vec![choice("unheard", t("状态", "Status"), &states)])}
             <span class="soft num">{unheard}{t(" 条未听", " unheard")}</span>
         </div>
         {listing(found, rows, move || columns(found, unheard), None, none)}
@@ -47,7 +47,7 @@ pub fn page() -> AnyView {
 
 fn columns(found: Load<VoicemailPage>, unheard: RwSignal<i64>) -> Vec<Column<Row>> {
     vec![
-        column(t("状态", "State"), "", |&(_, heard): &Row| {
+        column(t("状态", "Status"), "", |&(_, heard): &Row| {
             let state = move || {
                 if heard.get() {
                     badge(Tone::Plain, t("已听", "Heard"))
@@ -62,10 +62,10 @@ fn columns(found: Load<VoicemailPage>, unheard: RwSignal<i64>) -> Vec<Column<Row
                 if one.caller.is_empty() { t("未知号码", "Withheld") } else { &one.caller };
             view! { <a href=crate::address::href(&format!("/conversations/{}", one.conversation_id))>{caller.to_owned()}</a> }.into_any()
         }),
-        column(t("被叫", "Called"), "num", |(one, _)| one.called.clone().into_any()),
+        column(t("被叫", "Callee"), "num", |(one, _)| one.called.clone().into_any()),
         column(t("语音导航", "Flow"), "", |(one, _)| one.flow.clone().into_any()),
         column(t("时间", "Received"), "num", |(one, _)| time::when(&one.created_at)),
-        column(t("时长", "Length"), "num", |(one, _)| {
+        column(t("时长", "Duration"), "num", |(one, _)| {
             time::length(one.duration_ms as f64 / 1_000.0).into_any()
         }),
         column_with("", "", move |row| actions(row, found, unheard)),

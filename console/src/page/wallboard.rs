@@ -96,7 +96,7 @@ fn figures(board: &Wallboard, today: &QueueMetrics) -> AnyView {
 fn queue_columns() -> Vec<Column<QueueState>> {
     vec![
         column(t("队列", "Queue"), "", |one| title(one).into_any()),
-        column(t("状态", "State"), "", |one| match one {
+        column(t("状态", "Status"), "", |one| match one {
             QueueState { is_open: false, .. } => badge(Tone::Plain, t("非工作时间", "Closed")),
             QueueState { on_duty: 0, .. } => badge(Tone::Bad, t("无人值班", "No agents")),
             QueueState { free: 0, .. } => badge(Tone::Warn, t("坐席全忙", "All busy")),
@@ -107,16 +107,18 @@ fn queue_columns() -> Vec<Column<QueueState>> {
             time::length(one.longest_wait_s as f64).into_any()
         }),
         column(t("待外呼", "To dial"), "num", |one| one.to_dial.into_any()),
-        column(t("空闲坐席", "Free agents"), "num", |one| one.free.into_any()),
+        column(t("空闲坐席", "Available agents"), "num", |one| one.free.into_any()),
         column(t("值班坐席", "On duty"), "num", |one| one.on_duty.into_any()),
     ]
 }
 
 fn agent_columns(actions: Actions) -> Vec<Column<AgentState>> {
     let mut columns = vec![
-        column(t("工号", "Agent"), "num", |one: &AgentState| one.agent_no.clone().into_any()),
+        column(t("坐席工号", "Agent"), "num", |one: &AgentState| {
+            one.agent_no.clone().into_any()
+        }),
         column(t("姓名", "Name"), "", |one| one.name.clone().into_any()),
-        column(t("状态", "State"), "", |one| {
+        column(t("状态", "Status"), "", |one| {
             let call = one
                 .conversation_id
                 .as_ref()
@@ -124,7 +126,7 @@ fn agent_columns(actions: Actions) -> Vec<Column<AgentState>> {
             view! { <a href=call>{words::activity(&one.activity, one.pause_cause.as_deref())}</a> }
                 .into_any()
         }),
-        column(t("持续", "For"), "num", |one| {
+        column(t("持续时长", "Duration"), "num", |one| {
             if one.activity == "signed_off" { "—".into_any() } else { time::since(&one.since) }
         }),
         column(t("接听方式", "Phone"), "", |one| {

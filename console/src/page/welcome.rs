@@ -39,7 +39,7 @@ pub fn welcome() -> AnyView {
             })
         };
         let fields = view! {
-            {text("email", t("邮箱", "E-mail")).value(&link.email).fixed().fill("username").view(None)}
+            {text("email", t("邮箱", "Email")).value(&link.email).fixed().fill("username").view(None)}
             {is_new.then(|| text("name", t("姓名", "Name")).fill("name").view(Some(work)))}
             {secret("password", t("密码", "Password")).hint(t("至少 8 个字符。", "At least 8 characters.")).required().fill("new-password").view(Some(work))}
             {code}
@@ -64,7 +64,7 @@ pub fn welcome() -> AnyView {
     // A link that is used or too old leads no further.
     let back = move || {
         let is_over = link.failure().is_some();
-        is_over.then(|| view! { <div class="ways"><a href=address::href("/")>{t("返回登录", "Back to signing in")}</a></div> })
+        is_over.then(|| view! { <div class="ways"><a href=address::href("/")>{t("返回登录", "Back to sign-in")}</a></div> })
     };
     view! { <main class="door" id="content">{link.show(inside)}{back}</main> }.into_any()
 }

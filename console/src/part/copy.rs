@@ -23,8 +23,8 @@ pub fn copy(text: &str) -> AnyView {
                 toast(t("已复制", "Copied"));
             } else {
                 toast::bad(t(
-                    "浏览器不允许复制，请选中文字后自己复制。",
-                    "The browser does not allow it: select the text and copy it yourself.",
+                    "浏览器不允许自动复制，请选中文字后手动复制。",
+                    "The browser blocked copying. Select the text and copy it manually.",
                 ));
             }
         });

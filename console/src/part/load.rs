@@ -174,7 +174,7 @@ pub fn trouble(failure: &Failure, again: Option<Box<dyn Fn() + Send + Sync>>) ->
         || view! { <span class="mono faint">{t("请求 ", "request ")}{problem.request_id}</span> },
     );
     let again = again.map(|again| {
-        view! { <button type="button" on:click=move |_| again()>{icon("again")}{t("重试", "Try again")}</button> }
+        view! { <button type="button" on:click=move |_| again()>{icon("again")}{t("重试", "Retry")}</button> }
     });
     let foot = code.is_some() || request.is_some();
     view! {

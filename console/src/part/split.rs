@@ -29,7 +29,7 @@ pub fn split(slices: Vec<Slice>) -> AnyView {
     view! {
         <figure class="split">
             <svg viewBox="0 0 100 1" preserveAspectRatio="none" aria-hidden="true">{strip}</svg>
-            <ul aria-label=t("构成", "Made up of")>{parts.collect_view()}</ul>
+            <ul aria-label=t("构成", "Breakdown")>{parts.collect_view()}</ul>
         </figure>
     }
     .into_any()

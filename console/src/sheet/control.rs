@@ -122,7 +122,7 @@ pub(super) fn line(
     let example = match how {
         How::Like(example) => example,
         How::Time => "09:00",
-        _ if is_secret => t("留空则不变", "empty: stays as it is"),
+        _ if is_secret => t("留空则不修改", "Leave empty to keep"),
         _ => "",
     };
     let pattern = matches!(how, How::Time).then_some("([01][0-9]|2[0-4]):[0-5][0-9]");
@@ -169,7 +169,7 @@ pub(super) fn select(
     if !now.is_empty() && options.iter().all(|(value, _)| *value != now) {
         options.push((now.clone(), now.clone()));
     }
-    let none = if required { t("请选择", "Choose") } else { "—" };
+    let none = if required { t("请选择", "Select") } else { "—" };
     let options = options.into_iter().map(|(value, word)| {
         let is_it = value == now;
         view! { <option value=value prop:selected=is_it>{word}</option> }.into_any()

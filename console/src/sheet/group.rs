@@ -53,7 +53,7 @@ pub(super) fn fields(sheet: Sheet, name: &str, schema: &Value, at: &str) -> AnyV
     // What has been set is in sight.
     let is_open = rare.iter().any(|(field, ..)| sheet.read(&format!("{at}/{field}")).is_some());
     let rare = rare.into_iter().map(draw).collect_view();
-    view! { {usual}<details class="rare" open=is_open><summary>{t("更多设置", "More")}</summary><div class="fields">{rare}</div></details> }
+    view! { {usual}<details class="rare" open=is_open><summary>{t("高级设置", "Advanced settings")}</summary><div class="fields">{rare}</div></details> }
         .into_any()
 }
 
@@ -254,7 +254,7 @@ fn one_of(sheet: Sheet, name: &str, properties: &Map<String, Value>, at: &str) -
         sheet.reshape(|document| pure::put(document, &here, Some(part)));
     };
     let select = view! {
-        <select required aria-label=t("种类", "Kind") on:change=choose><option value="" prop:selected=chosen.is_empty()>{t("请选择", "Choose")}</option>{options.collect_view()}</select>
+        <select required aria-label=t("类型", "Type") on:change=choose><option value="" prop:selected=chosen.is_empty()>{t("请选择", "Select")}</option>{options.collect_view()}</select>
     };
     let inside = properties.get(&chosen).map(|schema| {
         let word = words.iter().find(|word| word.field == chosen);
@@ -267,7 +267,7 @@ fn one_of(sheet: Sheet, name: &str, properties: &Map<String, Value>, at: &str) -
         let label = word.map_or_else(|| chosen.clone(), |word| t(word.zh, word.en).to_owned());
         control(sheet, found, Place { at, label, hint: String::new(), how, required: true })
     });
-    let label = t("种类", "Kind").to_owned();
+    let label = t("类型", "Type").to_owned();
     view! { {framed(sheet, at.to_owned(), label, String::new(), true, select.into_any())}{inside} }
         .into_any()
 }

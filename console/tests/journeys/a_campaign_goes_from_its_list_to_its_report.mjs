@@ -26,7 +26,7 @@ export default async ({ open, signIn, until, picture }) => {
     return page.getByLabel("号码表", { exact: true }).setInputFiles(list);
   };
   const upload = async (text, way) => {
-    if (way) await page.getByLabel("这个文件").selectOption({ label: way });
+    if (way) await page.getByLabel("导入方式").selectOption({ label: way });
     await choose(text);
     await preview.waitFor();
     await page.getByRole("button", { name: "上传" }).click();
@@ -36,7 +36,7 @@ export default async ({ open, signIn, until, picture }) => {
   await choose("1".repeat(16 * 1024 * 1024 + 1));
   await page.getByText("文件超过 16 MiB").waitFor();
   await choose('姓名,手机号码,Amount\r\n甲,137-0013-8000,"¥1,234.50"\r\n乙,1.38E+10,8\r\n');
-  const shown = ["姓名 → 忽略", "手机号码 → 号码", "Amount → 播放内容", "13700138000", "一千二百三十四元五角", "scientific notation"];
+  const shown = ["姓名 → 忽略", "手机号码 → 号码", "Amount → 播报内容", "13700138000", "一千二百三十四元五角", "scientific notation"];
   for (const text of shown) await preview.getByText(text).waitFor();
   await picture(page, "campaign-import");
   // The upload is held back until its progress bar has been seen.
@@ -48,18 +48,18 @@ export default async ({ open, signIn, until, picture }) => {
   await preview.waitFor({ state: "detached" });
   await page.getByText("前 200 个号码").waitFor();
 
-  await upload(LIST.replaceAll("138001", "139001"), "替换现有的号码表");
+  await upload(LIST.replaceAll("138001", "139001"), "替换现有号码表");
   await page.getByText("13900100013").waitFor();
   // A corrected list is tried anew, though it has as many numbers.
-  await upload(LIST, "替换现有的号码表");
+  await upload(LIST, "替换现有号码表");
   await page.getByText("13800100013").waitFor();
   await page.getByText("3 个号码").waitFor();
   const rejected = page.waitForEvent("download");
-  await page.getByRole("button", { name: "下载未接受的行" }).click();
+  await page.getByRole("button", { name: "下载导入失败的行" }).click();
   const back = readFileSync(await (await rejected).path(), "utf8");
   assert.match(back, /no number/);
   // Corrected, the rows that came back are added to the others.
-  await upload(back.replace("no number", "13800100012"), "加入现有的号码表");
+  await upload(back.replace("no number", "13800100012"), "追加到现有号码表");
   await page.getByText("4 个号码").waitFor();
 
   await page.getByText("前 200 个号码").waitFor();
@@ -76,7 +76,7 @@ export default async ({ open, signIn, until, picture }) => {
   await page.getByText("13800100010").waitFor();
 
   const another = async () => {
-    await page.getByRole("link", { name: "再建一个" }).click();
+    await page.getByRole("link", { name: "复制任务" }).click();
     await page.getByRole("button", { name: "保存" }).click();
     // A draft says what callees will hear.
     await page.locator("td", { hasText: "{amount}" }).waitFor();

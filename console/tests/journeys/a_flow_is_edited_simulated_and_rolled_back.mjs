@@ -40,7 +40,7 @@ export default async ({ api, application, open, signIn, until, picture }) => {
   await field("steps.menu.menu.times").fill("99");
   await marked("invalid", ["menu"]);
   await page.locator('.field:has([name$=".times"]) .wrong').waitFor();
-  assert.ok(await button("查看更改").isDisabled());
+  assert.ok(await button("预览并保存").isDisabled());
   await picture(page, "flow-invalid");
   await field("steps.menu.menu.times").fill("3");
 
@@ -65,7 +65,7 @@ export default async ({ api, application, open, signIn, until, picture }) => {
   await marked("current", ["message"]);
   assert.deepEqual(await stored(), original);
 
-  await confirm("查看更改", "保存");
+  await confirm("预览并保存", "保存");
   await page.getByText("已保存").first().waitFor();
   const { sales: orders, message, goodbye } = original.steps;
   const menu = { say: [{ type: "voice", content: "prompt3.wav" }], keys: { 1: "orders", 3: "message" }, times: 3, otherwise: "goodbye" };
@@ -81,7 +81,7 @@ export default async ({ api, application, open, signIn, until, picture }) => {
 
   await page.goto("/flows/~new");
   await field("name").fill("direct");
-  await add("排队等坐席");
+  await add("转人工队列");
   await field("steps.queue.queue.queue").selectOption("support");
   await button("新建").click();
   await page.getByRole("heading", { name: "direct" }).waitFor();

@@ -27,7 +27,7 @@ export default async ({ open, signIn, picture }) => {
   await page.locator(".ladder").getByRole("button", { name: "INVITE" }).first().waitFor();
   await page.getByRole("tab", { name: "时间线" }).click();
 
-  await page.getByText("同一个请求，用 curl").click();
+  await page.getByText("等效的 curl 命令").click();
   assert.match(await page.locator(".curl pre").innerText(), /VoiceNotices'.*13800100001/s);
 
   // A busy telephone, a captcha, a click-to-call with its recording.
@@ -41,8 +41,8 @@ export default async ({ open, signIn, picture }) => {
   await page.locator(".summary").getByText("语音验证码").waitFor();
 
   await page.getByRole("tab", { name: "点击呼叫" }).click();
-  await page.getByLabel("先接通").fill("13800100050");
-  await page.getByLabel("再接通").fill("13800100016");
+  await page.getByLabel("主叫号码").fill("13800100050");
+  await page.getByLabel("被叫号码").fill("13800100016");
   await page.getByRole("button", { name: "拨打" }).click();
   await page.locator(".summary").getByText("点击呼叫").waitFor();
   await page.locator(".story").getByText("2 方通话").first().waitFor();

@@ -28,11 +28,11 @@ export default async ({ url, owner, application, open, signIn, picture }) => {
   await page.locator("a.row").first().click();
   await page.getByLabel("名称").waitFor();
   assert.ok(await page.getByLabel("名称").isDisabled());
-  assert.equal(await page.getByRole("button", { name: "查看更改" }).count(), 0);
+  assert.equal(await page.getByRole("button", { name: "预览并保存" }).count(), 0);
   await picture(page, "analyst-settings");
   assert.equal(await page.getByRole("link", { name: "用户", exact: true }).count(), 0);
   await page.goto("/keys");
-  await page.getByText("你的角色看不到这个页面").waitFor();
+  await page.getByText("您的角色无权访问此页面").waitFor();
 
   const agent = { email: "agent@example.com", password: "a long enough password" };
   await join(agent, "agent");
@@ -41,8 +41,8 @@ export default async ({ url, owner, application, open, signIn, picture }) => {
   await desk.getByRole("heading", { name: "试一试" }).waitFor();
   assert.deepEqual(await desk.getByRole("tab").allInnerTexts(), ["点击呼叫"]);
   await desk.getByLabel("应用").fill(application);
-  await desk.getByLabel("先接通").fill("13800100050");
-  await desk.getByLabel("再接通").fill("13800100051");
+  await desk.getByLabel("主叫号码").fill("13800100050");
+  await desk.getByLabel("被叫号码").fill("13800100051");
   await desk.getByRole("button", { name: "拨打" }).click();
   await desk.getByText("已拨出").waitFor();
   await picture(desk, "agent-try-it");

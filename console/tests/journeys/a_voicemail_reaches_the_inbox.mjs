@@ -9,7 +9,7 @@ export default async ({ api, open, signIn, until, picture }) => {
   await page.goto("/try?call=inbound");
   await page.getByLabel("Keys").fill("3");
   await page.getByLabel("Caller").fill(CALLER);
-  await page.getByRole("button", { name: "Call in" }).click();
+  await page.getByRole("button", { name: "Simulate inbound call" }).click();
   await page.locator(".summary", { hasText: "Inbound" }).getByText(CALLER).waitFor();
   await until("the call has ended", async () => (await api("/api/v1/cdrs")).cdrs.length === 1);
   await until("the message is stored", async () => (await api("/api/v1/voicemails")).unheard === 1);

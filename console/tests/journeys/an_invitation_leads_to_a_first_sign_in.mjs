@@ -25,11 +25,11 @@ export default async ({ url, owner, open, signIn, picture }) => {
   await page.getByRole("heading", { name: "概览" }).waitFor();
   await page.getByRole("link", { name: "韩梅梅" }).waitFor();
   await page.getByRole("link", { name: "话单" }).waitFor();
-  assert.equal(await page.getByRole("link", { name: /试一试|打一个电话/ }).count(), 0, "an analyst makes no calls");
+  assert.equal(await page.getByRole("link", { name: /试一试|发起测试呼叫/ }).count(), 0, "an analyst makes no calls");
 
   // Whoever types the address is told why there is nothing.
   await page.goto("/try");
-  await page.getByText("你的角色看不到这个页面").waitFor();
+  await page.getByText("您的角色无权访问此页面").waitFor();
 
   // The link works once.
   const late = await open({ refusals: [400, 401, 404, 410, 422] });
@@ -47,7 +47,7 @@ export default async ({ url, owner, open, signIn, picture }) => {
   await office.getByRole("link", { name: "用户", exact: true }).click();
   const mei = office.locator("tr", { hasText: "mei@example.com" });
   await mei.getByText("韩梅梅").waitFor();
-  await mei.getByRole("button", { name: "更改" }).click();
+  await mei.getByRole("button", { name: "编辑" }).click();
   await office.getByRole("dialog").getByLabel("姓名").fill("");
   await office.getByRole("dialog").getByRole("button", { name: "保存" }).click();
   await mei.getByText("韩梅梅").waitFor({ state: "detached" });

@@ -20,7 +20,7 @@ export default async ({ open, signIn, picture }) => {
   await page.getByRole("heading", { name: "概览" }).waitFor();
   await picture(page, "sub-account");
   await page.getByRole("link", { name: "应用", exact: true }).click();
-  await page.getByText("这里还是空的").waitFor();
+  await page.getByText("暂无数据").waitFor();
 
   await page.getByRole("link", { name: "用户", exact: true }).click();
   await page.getByRole("button", { name: "邀请" }).click();

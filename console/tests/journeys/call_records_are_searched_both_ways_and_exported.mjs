@@ -29,7 +29,7 @@ export default async ({ account, application, api, open, signIn, until, picture 
   const page = await open();
   await signIn(page);
   await page.getByRole("link", { name: "话单" }).click();
-  await page.getByRole("combobox", { name: "类型" }).selectOption({ label: "批量通知" });
+  await page.getByRole("combobox", { name: "类型", exact: true }).selectOption({ label: "批量通知" });
   await page.waitForURL(/callType=batch/);
   const called = () => page.locator("td[data-title=被叫]").allInnerTexts();
   const turned = (number, name) => until(`page ${number}`, async () => {
@@ -53,7 +53,7 @@ export default async ({ account, application, api, open, signIn, until, picture 
   await turned(3);
 
   // A search is kept under a name.
-  await page.getByRole("button", { name: "保存这个查询" }).click();
+  await page.getByRole("button", { name: "保存查询" }).click();
   await page.getByRole("dialog").getByLabel("名称").fill("批量");
   await page.getByRole("dialog").getByRole("button", { name: "保存" }).click();
   await page.getByRole("button", { name: "清除" }).click();
@@ -74,7 +74,7 @@ export default async ({ account, application, api, open, signIn, until, picture 
   // The same conditions, each night by itself.
   await page.goto("/calls?callType=batch");
   await page.getByRole("button", { name: "导出" }).click();
-  await page.getByRole("dialog").getByLabel("何时").selectOption("again");
+  await page.getByRole("dialog").getByLabel("导出方式").selectOption("again");
   await page.getByRole("dialog").getByLabel("格式").selectOption("push");
   await page.getByRole("dialog").getByLabel("完成后通知应用").selectOption(application);
   await picture(page, "export-again");

@@ -22,7 +22,7 @@ export default async ({ api, open, signIn, picture }) => {
   await page.getByRole("link", { name: "新建任务" }).first().click();
   await field("name").fill("rows");
   await field("appid").selectOption({ index: 1 });
-  await add(group("播放内容"));
+  await add(group("播报内容"));
   const rows = [["digits", "111", "09:00", "12:00"], ["money", "222", "18:00", "20:00"]];
   for (const [n, [type, content, from, to]] of rows.entries()) {
     await field(`contents[${n}].type`).selectOption(type);
@@ -32,7 +32,7 @@ export default async ({ api, open, signIn, picture }) => {
     await field(`windows[${n}].to`).fill(to);
     await group("星期").nth(n).getByRole("checkbox").nth(n).check();
   }
-  await removeFirst(group("播放内容"));
+  await removeFirst(group("播报内容"));
   await removeFirst(group("呼叫时段"));
   const names = ["contents[0].type", "contents[0].content", "windows[0].from", "windows[0].to"];
   assert.deepEqual(await Promise.all(names.map((name) => field(name).inputValue())), rows[1]);
@@ -72,7 +72,7 @@ export default async ({ api, open, signIn, picture }) => {
     await add(group("步骤"));
     await steps.nth(n).fill(name);
     await steps.nth(n).blur();
-    await page.locator("select[aria-label=种类]").nth(n).selectOption(kind);
+    await page.locator("select[aria-label=类型]").nth(n).selectOption(kind);
   }
   await add(group("播放").first());
   await field("steps.menu.menu.say[0].type").selectOption("digits");

@@ -6,14 +6,14 @@ export default async ({ open, signIn, picture }) => {
   await signIn(page);
   await page.getByRole("link", { name: "坐席", exact: true }).click();
   await page.getByRole("link", { name: "新建" }).first().click();
-  await page.getByLabel("工号").fill("2001");
+  await page.getByLabel("坐席工号").fill("2001");
   await page.getByLabel("姓名").fill("李雷");
   await page.getByRole("button", { name: "新建" }).click();
 
   await page.getByRole("heading", { name: "李雷" }).waitFor();
   await page.getByLabel("姓名").fill("李蕾");
-  await page.getByRole("button", { name: "查看更改" }).click();
-  const changes = page.getByRole("dialog", { name: "将要更改" });
+  await page.getByRole("button", { name: "预览并保存" }).click();
+  const changes = page.getByRole("dialog", { name: "确认更改" });
   await changes.getByText("李雷").waitFor();
   await changes.getByText("李蕾").waitFor();
   await picture(page, "settings-changes");
@@ -27,7 +27,7 @@ export default async ({ open, signIn, picture }) => {
   assert.match(text, /李蕾/);
   await picture(page, "settings-yaml");
   await file.fill(text.replace("李蕾", "韩梅梅"));
-  await page.getByRole("button", { name: "查看更改" }).click();
+  await page.getByRole("button", { name: "预览并保存" }).click();
   await changes.locator("del", { hasText: "李蕾" }).waitFor();
   await changes.locator("ins", { hasText: "韩梅梅" }).waitFor();
   await picture(page, "settings-file-changes");

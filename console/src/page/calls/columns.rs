@@ -19,12 +19,12 @@ fn all() -> Vec<Named> {
     vec![
         (
             "began",
-            column(t("开始", "Began"), "num", |cdr| {
+            column(t("开始时间", "Start time"), "num", |cdr| {
                 of_leg(cdr, |leg| time::stamp(&leg.start_time))
             }),
         ),
-        ("kind", column(t("类型", "Kind"), "", |cdr| words::kind(&cdr.call_type).into_any())),
-        ("to", column(t("被叫", "Called"), "num", |cdr| of_leg(cdr, |leg| leg.to.clone()))),
+        ("kind", column(t("类型", "Type"), "", |cdr| words::kind(&cdr.call_type).into_any())),
+        ("to", column(t("被叫", "Callee"), "num", |cdr| of_leg(cdr, |leg| leg.to.clone()))),
         (
             "from",
             column(t("主叫号码", "Caller ID"), "num", |cdr| {
@@ -36,7 +36,7 @@ fn all() -> Vec<Named> {
         ("result", column(t("结果", "Result"), "", |cdr| result(cdr))),
         (
             "length",
-            column(t("通话", "Talked for"), "num", |cdr| {
+            column(t("通话时长", "Talk time"), "num", |cdr| {
                 of_leg(cdr, |leg| time::length(leg.duration.parse().unwrap_or(0.0)))
             }),
         ),
@@ -44,9 +44,9 @@ fn all() -> Vec<Named> {
         ("cause", column(t("SIP", "SIP"), "num", |cdr| of_leg(cdr, |leg| leg.sip_code.clone()))),
         (
             "conversation",
-            column(t("通话 ID", "Conversation"), "mono", |cdr| id(&cdr.conversation_sid)),
+            column(t("通话 ID", "Conversation ID"), "mono", |cdr| id(&cdr.conversation_sid)),
         ),
-        ("request", column(t("请求 ID", "Request"), "mono", |cdr| id(&cdr.request_id))),
+        ("request", column(t("请求 ID", "Request ID"), "mono", |cdr| id(&cdr.request_id))),
         ("application", column(t("应用", "Application"), "mono", |cdr| id(&cdr.app_sid))),
         (
             "user_data",
@@ -76,7 +76,7 @@ fn result(cdr: &CallDetailRecord) -> AnyView {
     let why = match cdr.cdrs.first().map(|leg| leg.sip_code.as_str()) {
         Some("486" | "600") => t("占线", "Busy"),
         Some("603") => t("拒接", "Declined"),
-        Some("404" | "410" | "484") => t("空号", "No such number"),
+        Some("404" | "410" | "484") => t("空号", "Unallocated number"),
         Some("480" | "408" | "487") => t("无人接听", "No answer"),
         Some("") | None => t("未拨出", "Not dialled"),
         Some(_) => t("失败", "Failed"),

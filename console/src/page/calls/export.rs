@@ -41,15 +41,15 @@ fn order(
     let work = Work::new();
     let comes_again = RwSignal::new(false);
     let files = [("csv", "CSV"), ("xlsx", "Excel (XLSX)"), ("jsonl", "JSON Lines")];
-    let push = ("push", t("推送到应用的 CDR 地址", "Pushed to the applications' CDR address"));
-    let times = [("", t("现在，一次", "Now, once")), ("again", t("定期", "Again and again"))];
+    let push = ("push", t("推送到应用的话单回调地址", "Push to each application's CDR URL"));
+    let times = [("", t("立即导出", "One-time")), ("again", t("定期导出", "Recurring"))];
     let choose = move |event| comes_again.set(event_target_value(&event) == "again");
     // Kept where the field is drawn anew with one format more or less.
     let chosen = StoredValue::new("csv".to_owned());
     let keep = move |event| chosen.set_value(event_target_value(&event));
     let fields = view! {
-        <p class="soft">{t("导出当前条件选中的全部话单，没有条数限制。", "Everything that the present conditions pick, however much it is.")}</p>
-        <div on:change=choose>{choice("when", t("何时", "When"), &times).required().view(Some(work))}</div>
+        <p class="soft">{t("导出符合当前筛选条件的全部话单，不限条数。", "Exports all call records that match the current filters, with no row limit.")}</p>
+        <div on:change=choose>{choice("when", t("导出方式", "Frequency"), &times).required().view(Some(work))}</div>
         <div on:change=keep>{move || {
             let formats: Vec<_> = files.into_iter().chain(comes_again.get().then_some(push)).collect();
             let format = choice("format", t("格式", "Format"), &formats).required();
@@ -93,24 +93,25 @@ fn listener(applications: Load<ApplicationResources>, work: Work) -> Option<AnyV
         let name = one.document.name.as_deref().filter(|name| !name.is_empty());
         (one.key.as_str(), name.unwrap_or(&one.key))
     });
-    let options: Vec<_> = std::iter::once(("", t("不通知", "Nobody"))).chain(named).collect();
+    let options: Vec<_> =
+        std::iter::once(("", t("不通知", "Do not notify"))).chain(named).collect();
     let hint = t(
-        "导出完成后，向该应用的 CDR 地址发送一个带签名的回调。",
-        "Its CDR address gets a signed callback when the export is done.",
+        "导出完成后，向该应用的话单回调地址发送带签名的回调。",
+        "Sends a signed callback to the application's CDR URL when the export completes.",
     );
-    let field = choice("notifyApplication", t("完成后通知应用", "Tell an application"), &options);
+    let field = choice("notifyApplication", t("完成后通知应用", "Notify on completion"), &options);
     (!able.is_empty()).then(|| field.hint(hint).view(Some(work)))
 }
 
 /// When it comes again.
 fn rhythm(work: Work) -> AnyView {
     let five = t(
-        "分、时、日、月、周。0 2 * * * 是每天凌晨两点；每次导出上一次之后开始的通话。",
-        "Minute, hour, day of the month, month, day of the week. 0 2 * * * is two o'clock each night. Each has the calls that began since the one before.",
+        "分 时 日 月 周，例如 0 2 * * * 表示每天 02:00。每次导出上次导出之后开始的通话。",
+        "Minute, hour, day, month, weekday: 0 2 * * * is 02:00 daily. Each export covers the calls started since the previous one.",
     );
     view! {
-        {text("cron", t("时间（cron）", "Time (cron)")).value("0 2 * * *").hint(five).required().view(Some(work))}
-        {text("zone", t("时区", "Zone")).example("Asia/Shanghai").hint(t("不填则为账号的时区。", "Empty: the account's.")).view(Some(work))}
+        {text("cron", t("执行周期（cron）", "Schedule (cron)")).value("0 2 * * *").hint(five).required().view(Some(work))}
+        {text("zone", t("时区", "Time zone")).example("Asia/Shanghai").hint(t("默认使用账号时区。", "Default: the account's time zone.")).view(Some(work))}
     }
     .into_any()
 }
@@ -124,7 +125,7 @@ fn progress(export: CdrExport) -> AnyView {
         view! {
             <div class="progress">
                 {state(&export)}{records}
-                {at.map(|at| view! { <p class="soft">{t("已到 ", "back to ")}{time::when(&at)}</p> })}
+                {at.map(|at| view! { <p class="soft">{t("已导出至 ", "Exported back to ")}{time::when(&at)}</p> })}
                 {is_under_way(&export).then(|| view! { <progress></progress> })}
                 {export.failure.clone()}
                 <footer>{way_on(&export, move || now.again())}{link("/exports", "", t("所有导出", "All exports"))}</footer>

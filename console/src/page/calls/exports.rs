@@ -13,8 +13,10 @@ use crate::part::{
 use crate::time;
 
 pub fn page() -> AnyView {
-    let about =
-        t("话单文件，保留几天后删除。", "Files of call records; they are deleted after some days.");
+    let about = t(
+        "话单导出文件，到期后自动删除。",
+        "Call record exports. Files are deleted when they expire.",
+    );
     let views = vec![("files", t("文件", "Files")), ("scheduled", t("定期导出", "Scheduled"))];
     view! {
         {head(t("导出", "Exports"), about, push::button())}
@@ -27,10 +29,10 @@ fn files() -> AnyView {
     let page = load(|| list_cdr_exports().with("limit", "50").with("cursor", &cursor())).every(5);
     let none = || {
         empty(
-            t("还没有导出", "Nothing has been exported"),
+            t("还没有导出记录", "No exports yet"),
             t(
-                "在话单页选好条件，然后点“导出”。",
-                "Choose conditions among the call records, then export them.",
+                "在话单页设置筛选条件，然后点击“导出”。",
+                "Set filters on the Call records page, then choose Export.",
             ),
             link("/calls", "list", t("话单", "Call records")),
         )
@@ -41,7 +43,7 @@ fn files() -> AnyView {
 /// What becomes of the records.
 pub fn format(format: CdrExportFormat) -> &'static str {
     match format {
-        CdrExportFormat::Push => t("推送", "Pushed"),
+        CdrExportFormat::Push => t("推送", "Push"),
         file => file.as_str(),
     }
 }
@@ -49,11 +51,11 @@ pub fn format(format: CdrExportFormat) -> &'static str {
 fn columns(page: Load<CdrExportPage>) -> Vec<Column<CdrExport>> {
     vec![
         column(t("时间", "Time"), "num", |export: &CdrExport| time::when(&export.created_at)),
-        column(t("状态", "State"), "", state),
+        column(t("状态", "Status"), "", state),
         column(t("格式", "Format"), "", |export| format(export.format).into_any()),
         column(t("话单", "Records"), "num", |export| export.records.into_any()),
         column(t("大小", "Size"), "num", |export| size(export.octets).into_any()),
-        column(t("删除于", "Deleted at"), "num", |export| {
+        column(t("过期时间", "Expires"), "num", |export| {
             time::when_some(export.expires_at.as_ref())
         }),
         column_with("", "", move |export: &CdrExport| way_on(export, move || page.again())),
@@ -67,10 +69,10 @@ pub fn is_under_way(export: &CdrExport) -> bool {
 pub fn state(export: &CdrExport) -> AnyView {
     match export.state.as_str() {
         "waiting" => badge(Tone::Plain, t("等待中", "Waiting")),
-        "running" => badge(Tone::Busy, t("导出中", "Under way")),
+        "running" => badge(Tone::Busy, t("导出中", "Running")),
         "ready" => badge(Tone::Good, t("完成", "Ready")),
         "cancelled" => badge(Tone::Plain, t("已取消", "Cancelled")),
-        "expired" | "deleted" => badge(Tone::Plain, t("已过期", "Deleted")),
+        "expired" | "deleted" => badge(Tone::Plain, t("已过期", "Expired")),
         _ => badge(Tone::Bad, t("失败", "Failed")),
     }
 }
@@ -81,7 +83,7 @@ pub fn way_on(export: &CdrExport, stopped: impl Fn() + Clone + 'static) -> AnyVi
         return download(export);
     }
     let id = export.id.clone();
-    button("cross", t("停止", "Stop it"), move |work| {
+    button("cross", t("停止", "Stop"), move |work| {
         let stopped = stopped.clone();
         work.run(cancel_cdr_export(&id).send(), move |_| stopped());
     })

@@ -26,7 +26,7 @@ pub fn page() -> AnyView {
     let hidden = columns::hidden();
     let actions = view! { {columns::chooser(hidden)}{export::button(applications)} };
     view! {
-        {head(t("话单", "Call records"), t("每次通话的结果，最新的在前。", "What became of every call, newest first."), actions.into_any())}
+        {head(t("话单", "Call records"), t("通话详单，按时间倒序排列。", "Call detail records (CDRs), newest first."), actions.into_any())}
         {searches::view()}
         // Drawn once the applications are known: drawn anew by them, it would lose what is typed.
         {move || applications.is_answered().then(|| filters(conditions::fields(&named(applications.get()))))}
@@ -36,8 +36,8 @@ pub fn page() -> AnyView {
             }
             let scanned = page.scanned_until.map(|until| view! {
                 <p class="soft">
-                    {t("这一页找到了 ", "Looked back to ")}{time::when(&until)}
-                    {t(" 为止；下一页继续往前找。", " for this page; the next one looks further.")}
+                    {t("本页已检索至 ", "Searched back to ")}{time::when(&until)}
+                    {t("，更早的记录请查看下一页。", ". Go to the next page for earlier records.")}
                 </p>
             });
             view! {
@@ -63,14 +63,14 @@ fn named(found: Option<ApplicationResources>) -> Vec<(String, String)> {
 fn none() -> AnyView {
     if conditions::are_there() {
         return empty(
-            t("没有符合条件的话单", "No call record matches"),
-            t("放宽或清除上面的条件。", "Loosen or clear the conditions above."),
+            t("没有符合条件的话单", "No matching call records"),
+            t("请调整或清除筛选条件。", "Change or clear the filters."),
             nothing(),
         );
     }
     empty(
-        t("还没有话单", "There are no call records yet"),
-        t("每次通话结束后，这里会有一条记录。", "Every call leaves one here when it is over."),
-        way(t("打一个电话试试", "Try a call")),
+        t("还没有话单", "No call records yet"),
+        t("每次通话结束后会生成一条话单。", "A record is created when a call ends."),
+        way(t("发起测试呼叫", "Make a test call")),
     )
 }

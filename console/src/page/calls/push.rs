@@ -15,7 +15,7 @@ pub fn button() -> AnyView {
         return nothing();
     }
     let open = RwSignal::new(false);
-    let title = t("重新推送话单", "Push records again");
+    let title = t("重新推送话单", "Resend call records");
     view! {
         <button type="button" on:click=move |_| open.set(true)>{icon("again")}{title}</button>
         {dialog(open, title, move || order(open))}
@@ -27,13 +27,13 @@ fn order(open: RwSignal<bool>) -> AnyView {
     let work = Work::new();
     let day = time::full(time::now() - 86_400_000.0).replace(' ', "T");
     let what = t(
-        "这段时间开始的通话，话单再发一次到各应用的 cdr_url，每个回调最多 500 条。没有填 cdr_url 的应用会略过。",
-        "The records of calls that began in this time go to the cdr_url of their applications once more, up to 500 a callback. Applications without one are passed over.",
+        "将该时段内开始的通话的话单重新推送到各应用的 cdr_url，每个回调最多 500 条。未设置 cdr_url 的应用将被跳过。",
+        "Resends the records of calls started in this period to each application's cdr_url, up to 500 per callback. Applications without a cdr_url are skipped.",
     );
     let fields = view! {
         <p class="soft">{what}</p>
-        {moment("since", t("从", "From")).value(day.get(..16).unwrap_or_default()).required().view(Some(work))}
-        {moment("until", t("到", "Until")).view(Some(work))}
+        {moment("since", t("开始时间", "From")).value(day.get(..16).unwrap_or_default()).required().view(Some(work))}
+        {moment("until", t("结束时间", "To")).view(Some(work))}
     };
     form(work, fields.into_any(), t("推送", "Push"), move |values: Values| {
         let wanted = CdrPush {
@@ -43,7 +43,10 @@ fn order(open: RwSignal<bool>) -> AnyView {
         };
         work.run(push_cdrs(&wanted).send(), move |_| {
             open.set(false);
-            toast(t("正在推送，进度在下面", "They are on their way: the list shows how far"));
+            toast(t(
+                "已开始推送，可在列表中查看进度",
+                "Push started. The list shows its progress.",
+            ));
             address::go("/exports");
         });
     })

@@ -13,10 +13,10 @@ pub fn view() -> AnyView {
     let schedules = load(list_cdr_export_schedules);
     let none = || {
         empty(
-            t("没有定期导出", "No exports are scheduled"),
+            t("没有定期导出", "No scheduled exports"),
             t(
-                "在话单页选好条件，点“导出”，再选“定期”。",
-                "Choose conditions among the call records, export them, and say that it comes again.",
+                "在话单页设置筛选条件，点击“导出”，再选择“定期导出”。",
+                "Set filters on the Call records page, then choose Export and Recurring.",
             ),
             link("/calls", "list", t("话单", "Call records")),
         )
@@ -26,26 +26,30 @@ pub fn view() -> AnyView {
 
 fn columns(schedules: Load<CdrExportSchedules>) -> Vec<Column<CdrExportSchedule>> {
     vec![
-        column(t("时间（cron）", "When (cron)"), "mono", |one: &CdrExportSchedule| {
-            let zone = one.zone.clone();
-            view! { <span class="two">{one.cron.clone()}<small class="faint">{zone}</small></span> }
+        column(
+            t("执行周期（cron）", "Schedule (cron)"),
+            "mono",
+            |one: &CdrExportSchedule| {
+                let zone = one.zone.clone();
+                view! { <span class="two">{one.cron.clone()}<small class="faint">{zone}</small></span> }
                 .into_any()
-        }),
-        column(t("条件", "Conditions"), "wide", |one| {
+            },
+        ),
+        column(t("筛选条件", "Filters"), "wide", |one| {
             conditions::told(&one.conditions).into_any()
         }),
         column(t("格式", "Format"), "", |one| {
             let told = one.notify_application.clone();
-            let told =
-                told.map(|sid| view! { <small class="faint">{t("通知 ", "tells ")}{sid}</small> });
+            let told = told
+                .map(|sid| view! { <small class="faint">{t("通知 ", "Notifies ")}{sid}</small> });
             view! { <span class="two">{exports::format(one.format)}{told}</span> }.into_any()
         }),
         column(t("下次", "Next"), "num", |one| time::when(&one.next_at)),
         column_with("", "", move |one: &CdrExportSchedule| {
             let id = one.id.clone();
             let what = t(
-                "以后不再自动导出。已经导出的文件会保留。",
-                "Nothing is exported by itself any more. Files that there are stay.",
+                "将停止该定期导出，已导出的文件会保留。",
+                "This stops the scheduled export. Existing files are kept.",
             );
             confirm(t("删除", "Delete"), what, move |work, open| {
                 work.run(delete_cdr_export_schedule(&id).send(), move |()| {

@@ -50,11 +50,11 @@ pub fn view() -> AnyView {
     };
     let is_new = move || !now().is_empty() && searches.read().iter().all(|one| one.query != now());
     let add = move || {
-        is_new().then(|| view! { <li><button type="button" class="quiet" on:click=move |_| naming.set(true)>{icon("plus")}{t("保存这个查询", "Keep this search")}</button></li> })
+        is_new().then(|| view! { <li><button type="button" class="quiet" on:click=move |_| naming.set(true)>{icon("plus")}{t("保存查询", "Save search")}</button></li> })
     };
     let ask = move || {
         let name = text("name", t("名称", "Name")).required().view(Some(Work::new()));
-        form(Work::new(), name, t("保存", "Keep"), move |values: Values| {
+        form(Work::new(), name, t("保存", "Save"), move |values: Values| {
             let search = Search {
                 name: values.text("name"),
                 query: address::query_now()
@@ -69,5 +69,5 @@ pub fn view() -> AnyView {
             naming.set(false);
         })
     };
-    view! { <ul class="searches">{lines}{add}</ul>{dialog(naming, t("保存查询", "Keep the search"), ask)} }.into_any()
+    view! { <ul class="searches">{lines}{add}</ul>{dialog(naming, t("保存查询", "Save search"), ask)} }.into_any()
 }

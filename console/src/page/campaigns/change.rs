@@ -36,7 +36,10 @@ pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
             }
             let request = Request::<Campaign>::to("PUT", &address).json(&definition);
             work.run(request.send(), move |changed| {
-                toast(t("已保存，继续后生效", "Saved; it counts when the campaign goes on"));
+                toast(t(
+                    "已保存，任务继续后生效",
+                    "Saved. Changes apply when the campaign resumes.",
+                ));
                 campaign.put(changed);
             });
         })

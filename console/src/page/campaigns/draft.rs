@@ -21,19 +21,19 @@ pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
             let id = planned.clone();
             let start = session::may(SCOPE).then(|| {
                 let id = id.clone();
-                view! { <div class="begin">{button("try", t("开始呼叫", "Start calling"), move |work| {
+                view! { <div class="begin">{button("try", t("开始呼叫", "Start campaign"), move |work| {
                     work.run(start_campaign(&id).send(), move |now| {
-                        toast(t("任务已开始", "The campaign is under way"));
+                        toast(t("任务已开始", "Campaign started"));
                         campaign.put(now);
                     });
                 })}</div> }
             });
-            view! { {section(t("2. 试算", "2. What it would do"), plan::view(id))}{start} }
+            view! { {section(t("2. 预检", "2. Dry run"), plan::view(id))}{start} }
         })
     };
     view! {
-        {section(t("播放内容", "What is said"), contents(campaign))}
-        {section(t("1. 号码表", "1. Its list"), list::view(id, campaign, listed))}
+        {section(t("播报内容", "Message"), contents(campaign))}
+        {section(t("1. 号码表", "1. Contact list"), list::view(id, campaign, listed))}
         {plan_and_start}
     }
     .into_any()
@@ -50,7 +50,7 @@ fn contents(campaign: Load<Campaign>) -> AnyView {
     };
     let lines = move || {
         let columns = vec![
-            column(t("类型", "Kind"), "", |one: &CampaignContent| {
+            column(t("类型", "Type"), "", |one: &CampaignContent| {
                 content_word(&one.r#type).to_owned().into_any()
             }),
             column(t("内容", "Content"), "wide", |one| one.content.clone().into_any()),

@@ -21,12 +21,12 @@ pub fn view(id: String, campaign: Load<Campaign>, listed: RwSignal<u32>) -> AnyV
         (progress.total + progress.rejected > 0).then(|| {
             let wanted = rejected.clone();
             let back = (progress.rejected > 0).then(|| {
-                download("rejected.csv", t("下载未接受的行", "The rows not taken"), "text/csv", move || download_campaign_rejected(&wanted))
+                download("rejected.csv", t("下载导入失败的行", "Download rejected rows"), "text/csv", move || download_campaign_rejected(&wanted))
             });
             view! {
                 <p class="taken">{badge(Tone::Good, &format!("{}{}", progress.total, t(" 个号码", " numbers")))}
-                {(progress.duplicates > 0).then(|| badge(Tone::Plain, &format!("{}{}", progress.duplicates, t(" 个重复", " given twice"))))}
-                {(progress.rejected > 0).then(|| badge(Tone::Warn, &format!("{}{}", progress.rejected, t(" 行未接受", " rows not taken"))))}
+                {(progress.duplicates > 0).then(|| badge(Tone::Plain, &format!("{}{}", progress.duplicates, t(" 个重复", " duplicates"))))}
+                {(progress.rejected > 0).then(|| badge(Tone::Warn, &format!("{}{}", progress.rejected, t(" 行导入失败", " rejected rows"))))}
                 {back}</p>
             }
         })
@@ -41,7 +41,7 @@ pub fn view(id: String, campaign: Load<Campaign>, listed: RwSignal<u32>) -> AnyV
         all.join(",")
     };
     let (import, previewed, watched) = (Import::new(), id.clone(), id.clone());
-    let field = file("file", t("号码表", "List of numbers"))
+    let field = file("file", t("号码表", "Contact list"))
         .hint(t(
             "支持 CSV、文本和 Excel（.xlsx），最大 16 MiB。",
             "CSV, text or Excel (.xlsx), up to 16 MiB.",
@@ -59,7 +59,7 @@ pub fn view(id: String, campaign: Load<Campaign>, listed: RwSignal<u32>) -> AnyV
         })
     };
     let fields = view! {
-        <p class="soft">{t("文件需要这些列：", "The file needs these columns: ")}<code>{columns}</code></p>
+        <p class="soft">{t("必需的列：", "Required columns: ")}<code>{columns}</code></p>
         {field}
         {ways(campaign, work)}
         {progress}
@@ -89,14 +89,12 @@ fn ways(campaign: Load<Campaign>, work: Work) -> AnyView {
     });
     (move || {
         let is_kept = stands.get()?;
-        let add = ("add", t("加入现有的号码表", "adds to the list"));
-        let replace = ("replace", t("替换现有的号码表", "replaces the list"));
+        let add = ("add", t("追加到现有号码表", "Append to the current list"));
+        let replace = ("replace", t("替换现有号码表", "Replace the current list"));
         let ways = if is_kept { vec![add] } else { vec![add, replace] };
-        let hint = t(
-            "加入时，表中已有的号码保持不变。",
-            "Numbers that are on it already stay as they are.",
-        );
-        let way = choice("way", t("这个文件", "This file"), &ways);
+        let hint =
+            t("追加时，已有的号码保持不变。", "Appending leaves existing numbers unchanged.");
+        let way = choice("way", t("导入方式", "Import mode"), &ways);
         Some(way.hint(hint).required().view(Some(work)))
     })
     .into_any()

@@ -37,15 +37,15 @@ pub fn page() -> AnyView {
     };
     let none = move || {
         empty(
-            t("还没有外呼任务", "There are no campaigns yet"),
+            t("还没有外呼任务", "No campaigns yet"),
             t(
-                "上传一张号码表，设定时段和重拨规则，系统按计划逐个呼叫。",
-                "Upload a list of numbers, set hours and rules for calling again, and it is called by plan.",
+                "上传号码表，设置呼叫时段和重拨规则，系统将按计划自动外呼。",
+                "Upload a contact list and set calling hours and retry rules. The numbers are then dialled automatically.",
             ),
             make(),
         )
     };
-    let about = t("按计划呼叫一张号码表。", "Lists of numbers that are called by a plan.");
+    let about = t("按计划对号码表自动外呼。", "Scheduled outbound calls to a contact list.");
     view! {
         {head(t("外呼任务", "Campaigns"), about, make())}
         {listing(found, |page| (page.campaigns, page.next_cursor), columns, Some(|one| format!("/campaigns/{}", one.campaign_id)), none)}
@@ -56,13 +56,13 @@ pub fn page() -> AnyView {
 fn columns() -> Vec<Column<CampaignSummary>> {
     vec![
         column(t("名称", "Name"), "", |one: &CampaignSummary| one.name.clone().into_any()),
-        column(t("状态", "State"), "", state),
+        column(t("状态", "Status"), "", state),
         column(t("进度", "Progress"), "", |one| progress(one.total, done(one))),
         column(t("号码", "Numbers"), "num", |one| one.total.into_any()),
         column(t("接听", "Answered"), "num", |one| {
             (one.counts.answered + one.counts.confirmed).into_any()
         }),
-        column(t("创建于", "Made"), "num", |one| time::when(&one.created_at)),
+        column(t("创建时间", "Created"), "num", |one| time::when(&one.created_at)),
     ]
 }
 
@@ -82,10 +82,10 @@ pub fn progress(total: u32, done: u32) -> AnyView {
 pub fn state_of(state: &str) -> AnyView {
     match state {
         "draft" => badge(Tone::Plain, t("草稿", "Draft")),
-        "loading" => badge(Tone::Busy, t("载入号码", "Loading its list")),
-        "running" => badge(Tone::Busy, t("进行中", "Under way")),
+        "loading" => badge(Tone::Busy, t("导入中", "Importing")),
+        "running" => badge(Tone::Busy, t("进行中", "Running")),
         "paused" => badge(Tone::Warn, t("已暂停", "Paused")),
-        "finished" => badge(Tone::Good, t("已完成", "Finished")),
+        "finished" => badge(Tone::Good, t("已完成", "Completed")),
         "cancelled" => badge(Tone::Plain, t("已取消", "Cancelled")),
         other => badge(Tone::Plain, other),
     }
@@ -94,18 +94,19 @@ pub fn state_of(state: &str) -> AnyView {
 /// The same, with the next time of a recurring one, and of a run the way to its pattern.
 fn state(one: &CampaignSummary) -> AnyView {
     let next = one.next_run_at.as_ref();
-    let next = next
-        .map(|next| view! { <small class="soft">{t("下次 ", "next ")}{time::when(next)}</small> });
+    let next = next.map(
+        |next| view! { <small class="soft">{t("下次 ", "Next run ")}{time::when(next)}</small> },
+    );
     let skipped = one.skipped_run_at.as_ref().map(|at| {
         let why = t(
-            "上一次还没有结束，所以没有呼叫",
-            "The run before still went on, so nobody was called",
+            "上一次执行尚未结束，本次已跳过",
+            "Skipped because the previous run had not finished",
         );
-        view! { <small class="soft" title=why>{t("跳过了 ", "left out ")}{time::when(at)}</small> }
+        view! { <small class="soft" title=why>{t("已跳过 ", "Skipped ")}{time::when(at)}</small> }
     });
     let pattern = one.run_of.as_ref().map(|pattern| {
         let to = crate::address::href(&format!("/campaigns/{}", part(pattern)));
-        view! { <small><a href=to>{t("定期任务的一次", "a run of a recurring one")}</a></small> }
+        view! { <small><a href=to>{t("所属定期任务", "Recurring campaign")}</a></small> }
     });
     view! { <span class="stack">{state_of(&one.state)}{next}{skipped}{pattern}</span> }.into_any()
 }
@@ -117,12 +118,12 @@ fn slices(counts: &CampaignCounts) -> Vec<Slice> {
         slice(Tone::Good, t("按键确认", "Confirmed"), counts.confirmed),
         slice(Tone::Good, t("接听", "Answered"), counts.answered),
         slice(Tone::Warn, t("无人接听", "No answer"), counts.no_answer),
-        slice(Tone::Warn, t("忙线", "Busy"), counts.busy),
+        slice(Tone::Warn, t("占线", "Busy"), counts.busy),
         slice(Tone::Warn, t("拒接", "Declined"), counts.declined),
-        slice(Tone::Bad, t("空号", "No such number"), counts.no_such_number),
-        slice(Tone::Bad, t("接续失败", "Could not be connected"), counts.failed),
-        slice(Tone::Bad, t("规则不允许", "Refused by a rule"), counts.refused),
-        slice(Tone::Busy, t("正在呼叫", "Being called"), counts.out),
+        slice(Tone::Bad, t("空号", "Unallocated number"), counts.no_such_number),
+        slice(Tone::Bad, t("接续失败", "Connection failed"), counts.failed),
+        slice(Tone::Bad, t("规则拦截", "Blocked by policy"), counts.refused),
+        slice(Tone::Busy, t("正在呼叫", "In progress"), counts.out),
         slice(Tone::Plain, t("等待", "Waiting"), counts.waiting),
         slice(Tone::Plain, t("已取消", "Cancelled"), counts.cancelled),
     ]

@@ -17,8 +17,8 @@ pub fn page() -> AnyView {
     let from = address::asked("from");
     let earlier = (!from.is_empty()).then(|| load(move || get_campaign(&from)));
     let about = t(
-        "保存后上传号码表，试算，再开始。",
-        "Once it is saved, upload its list, look at the plan, and start it.",
+        "保存后上传号码表，预检无误即可开始呼叫。",
+        "Save the campaign, upload a contact list, review the dry run, then start it.",
     );
     view! {
         {head(t("新建外呼任务", "New campaign"), about, nothing())}

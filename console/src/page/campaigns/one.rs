@@ -36,9 +36,9 @@ pub fn page(id: &str) -> AnyView {
             Some(true) => draft::view(id, campaign),
             Some(false) => tabs(
                 vec![
-                    ("report", t("结果", "Outcome")),
+                    ("report", t("结果", "Result")),
                     ("numbers", t("号码", "Numbers")),
-                    ("plan", t("接下来", "What comes next")),
+                    ("plan", t("预检", "Dry run")),
                     ("settings", t("设置", "Settings")),
                 ],
                 move |tab| match tab {
@@ -58,11 +58,11 @@ pub fn page(id: &str) -> AnyView {
 fn above(one: Campaign) -> AnyView {
     let Campaign { progress, .. } = one;
     let known = vec![
-        (t("状态", "State"), state(&progress)),
+        (t("状态", "Status"), state(&progress)),
         (t("号码", "Numbers"), view! { <span class="num">{progress.total}</span> }.into_any()),
         (t("通话", "Calls"), view! { <span class="num">{progress.calls}</span> }.into_any()),
-        (t("开始于", "Started"), time::when_some(progress.started_at.as_ref())),
-        (t("结束于", "Over"), time::when_some(progress.finished_at.as_ref())),
+        (t("开始时间", "Start time"), time::when_some(progress.started_at.as_ref())),
+        (t("结束时间", "End time"), time::when_some(progress.finished_at.as_ref())),
     ];
     let strip = (progress.state != "draft").then(|| split(slices(&progress.counts)));
     view! { <div class="panel summary">{facts(known)}{strip}</div> }.into_any()
@@ -76,10 +76,10 @@ fn actions(id: &str, state: &str, campaign: Load<Campaign>) -> AnyView {
     let steer = match state {
         "draft" => {
             let what = t(
-                "这个任务不能再开始，它的号码表也不会呼叫。这不能撤销。",
-                "It cannot be started any more, and nobody on its list is called. This cannot be undone.",
+                "放弃后任务无法再启动，也不会呼叫任何号码。此操作无法撤销。",
+                "The campaign can no longer be started, and no number will be called. This cannot be undone.",
             );
-            cancel(t("放弃草稿", "Drop the draft"), what, id, campaign)
+            cancel(t("放弃草稿", "Discard draft"), what, id, campaign)
         }
         "running" | "paused" => {
             let wanted = id.to_owned();
@@ -88,20 +88,21 @@ fn actions(id: &str, state: &str, campaign: Load<Campaign>) -> AnyView {
                     work.run(pause_campaign(&wanted).send(), move |now| campaign.put(now));
                 })
             } else {
-                button("try", t("继续", "Go on"), move |work| {
+                button("try", t("继续", "Resume"), move |work| {
                     work.run(resume_campaign(&wanted).send(), move |now| campaign.put(now));
                 })
             };
             let what = t(
-                "还没有呼叫的号码不再呼叫，正在进行的通话会打完。这不能撤销。",
-                "Numbers that were not called yet will not be; calls under way go on to their end. This cannot be undone.",
+                "剩余号码将不再呼叫，进行中的通话不受影响。此操作无法撤销。",
+                "The remaining numbers will not be called. Calls in progress continue. This cannot be undone.",
             );
-            view! { {other}{cancel(t("取消任务", "Cancel it"), what, id, campaign)} }.into_any()
+            view! { {other}{cancel(t("取消任务", "Cancel campaign"), what, id, campaign)} }
+                .into_any()
         }
         _ => nothing(),
     };
     let address = format!("/campaigns/~new?from={id}");
-    view! { {steer}{link(&address, "copy", t("再建一个", "Another like it"))} }.into_any()
+    view! { {steer}{link(&address, "copy", t("复制任务", "Duplicate"))} }.into_any()
 }
 
 fn cancel(text: &'static str, what: &'static str, id: &str, campaign: Load<Campaign>) -> AnyView {
@@ -127,7 +128,7 @@ fn numbers(id: String, campaign: Load<Campaign>) -> AnyView {
     let more = move || {
         takes_more.get().then(|| {
             let form = list::view(wanted.clone(), campaign, listed);
-            view! { <details class="more"><summary>{t("号码表", "Its list")}</summary>{form}</details> }
+            view! { <details class="more"><summary>{t("号码表", "Contact list")}</summary>{form}</details> }
         })
     };
     let all = move || {
@@ -147,7 +148,7 @@ fn each(id: String) -> AnyView {
             column(t("号码", "Number"), "num", |one: &CampaignNumber| {
                 one.number.clone().into_any()
             }),
-            column(t("结果", "Outcome"), "", fate),
+            column(t("结果", "Result"), "", fate),
             column(t("通话", "Calls"), "num", |one| one.calls.into_any()),
             column(t("下次", "Next"), "num", |one| time::when_some(one.next_at.as_ref())),
             column(t("用户数据", "User data"), "wide", |one| one.userdata.clone().into_any()),
@@ -155,7 +156,7 @@ fn each(id: String) -> AnyView {
     };
     let none = || empty(t("没有号码", "No numbers"), "", nothing());
     view! {
-        <p class="right">{download("numbers.csv", t("下载全部", "All of them"), "text/csv", move || download_campaign_numbers(&id))}</p>
+        <p class="right">{download("numbers.csv", t("下载全部", "Download all"), "text/csv", move || download_campaign_numbers(&id))}</p>
         {listing(found, |page| (page.numbers, page.next_after.map(|after| after.to_string())), columns, None, none)}
     }
     .into_any()
@@ -166,13 +167,13 @@ fn fate(one: &CampaignNumber) -> AnyView {
         Some("confirmed") => (Tone::Good, t("按键确认", "Confirmed")),
         Some("answered") => (Tone::Good, t("接听", "Answered")),
         Some("no_answer" | "noAnswer") => (Tone::Warn, t("无人接听", "No answer")),
-        Some("busy") => (Tone::Warn, t("忙线", "Busy")),
+        Some("busy") => (Tone::Warn, t("占线", "Busy")),
         Some("declined") => (Tone::Warn, t("拒接", "Declined")),
-        Some("no_such_number" | "noSuchNumber") => (Tone::Bad, t("空号", "No such number")),
-        Some("refused") => (Tone::Bad, t("规则不允许", "Refused by a rule")),
+        Some("no_such_number" | "noSuchNumber") => (Tone::Bad, t("空号", "Unallocated number")),
+        Some("refused") => (Tone::Bad, t("规则拦截", "Blocked by policy")),
         Some("cancelled") => (Tone::Plain, t("已取消", "Cancelled")),
-        Some(_) => (Tone::Bad, t("接续失败", "Could not be connected")),
-        None if one.state == "out" => (Tone::Busy, t("正在呼叫", "Being called")),
+        Some(_) => (Tone::Bad, t("接续失败", "Connection failed")),
+        None if one.state == "out" => (Tone::Busy, t("正在呼叫", "In progress")),
         None => (Tone::Plain, t("等待", "Waiting")),
     };
     let why = one.rule.clone().map(|rule| view! { <code class="soft">{rule}</code> });

@@ -16,7 +16,7 @@ pub fn view(id: String) -> AnyView {
 fn draw(plan: CampaignPlan) -> AnyView {
     let CampaignPlan { at, later, never, now, numbers, refused, waiting } = plan;
     if waiting == 0 {
-        let title = t("没有号码在等待", "No number waits any more");
+        let title = t("没有待呼叫的号码", "No numbers left to call");
         return empty(title, "", nothing());
     }
     let later_sum: u32 = later.iter().map(|hour| hour.numbers).sum();
@@ -25,9 +25,9 @@ fn draw(plan: CampaignPlan) -> AnyView {
         "{}{}{now}{}{later_sum}{}{held}{}",
         time::full(time::ms(&at)),
         t("：", ": "),
-        t(" 个会立即呼叫，", " would be called at once, "),
-        t(" 个稍后，", " later, "),
-        t(" 个不会呼叫。", " not at all.")
+        t(" 个立即呼叫，", " to call now, "),
+        t(" 个稍后呼叫，", " later, "),
+        t(" 个不呼叫。", " excluded.")
     );
     let drawn = later.into_iter().map(|hour| {
         let at = time::full(time::ms(&hour.at));
@@ -45,32 +45,32 @@ fn draw(plan: CampaignPlan) -> AnyView {
         .collect();
     let chart = (!drawn.is_empty()).then(|| {
         section(
-            t("稍后的，按小时", "Later, by the hour"),
+            t("每小时计划呼叫量", "Scheduled calls per hour"),
             view! { <div class="panel">{bars(&about, drawn)}</div> }.into_any(),
         )
     });
     let held: Vec<(String, u32)> = refused.into_iter().chain(never).collect();
     let held =
-        (!held.is_empty()).then(|| section(t("不会呼叫的", "Not called at all"), rules(held)));
+        (!held.is_empty()).then(|| section(t("不呼叫的号码", "Excluded numbers"), rules(held)));
     let columns = vec![
         column(t("号码", "Number"), "num", |one: &PlannedNumber| one.number.clone().into_any()),
-        column(t("会怎样", "What would happen"), "", fate),
-        column(t("时间", "When"), "num", |one| time::when_some(one.at.as_ref())),
+        column(t("预计结果", "Expected result"), "", fate),
+        column(t("时间", "Time"), "num", |one| time::when_some(one.at.as_ref())),
         column(t("显示号码", "Caller ID"), "num", |one| one.caller_id.clone().into_any()),
-        column(t("原因", "Why"), "wide", |one| one.because.clone().into_any()),
+        column(t("原因", "Reason"), "wide", |one| one.because.clone().into_any()),
     ];
     view! {
         <p class="num">{about}</p>{chart}{held}
-        {section(t("前 200 个号码", "The first 200 numbers"), table(&numbers, &columns, None))}
+        {section(t("前 200 个号码", "First 200 numbers"), table(&numbers, &columns, None))}
     }
     .into_any()
 }
 
 fn fate(one: &PlannedNumber) -> AnyView {
     match one.fate.as_str() {
-        "called" => badge(Tone::Good, t("立即呼叫", "Called at once")),
-        "later" => badge(Tone::Plain, t("稍后呼叫", "Called later")),
-        "refused" => badge(Tone::Bad, t("规则不允许", "Refused")),
-        _ => badge(Tone::Warn, t("不呼叫", "Never called")),
+        "called" => badge(Tone::Good, t("立即呼叫", "Call now")),
+        "later" => badge(Tone::Plain, t("稍后呼叫", "Call later")),
+        "refused" => badge(Tone::Bad, t("规则拦截", "Blocked by policy")),
+        _ => badge(Tone::Warn, t("不呼叫", "Excluded")),
     }
 }

@@ -26,10 +26,7 @@ fn draw(id: &str, report: CampaignReport) -> AnyView {
     if report.hours.is_empty() {
         return empty(
             t("还没有通话", "No calls yet"),
-            t(
-                "第一通电话结束后，这里会有图表。",
-                "Its chart stands here once the first call is over.",
-            ),
+            t("第一通电话结束后即可查看报表。", "The report appears after the first call ends."),
             nothing(),
         );
     }
@@ -46,11 +43,11 @@ fn draw(id: &str, report: CampaignReport) -> AnyView {
             view! { <span class="num">{time::length(report.talk_s as f64)}</span> }.into_any(),
         ),
         (
-            t("平均时长", "Mean"),
+            t("平均时长", "Average talk time"),
             view! { <span class="num">{time::length(report.mean_talk_s)}</span> }.into_any(),
         ),
     ];
-    let about = format!("{}{}", report.calls.all, t(" 通电话，按小时", " calls by the hour"));
+    let about = format!("{}{}", report.calls.all, t(" 通电话，按小时统计", " calls, by hour"));
     let step = report.hours.len().div_ceil(8).max(1);
     let drawn = report.hours.iter().enumerate().map(|(at, hour)| {
         let begun = time::full(time::ms(&hour.at));
@@ -65,12 +62,12 @@ fn draw(id: &str, report: CampaignReport) -> AnyView {
         Bar { label, told, whole: f64::from(hour.calls), part: f64::from(hour.answered) }
     });
     let wanted = id.to_owned();
-    let take = download("report.csv", t("下载 CSV", "As CSV"), "text/csv", move || {
+    let take = download("report.csv", t("下载 CSV", "Download CSV"), "text/csv", move || {
         download_campaign_report(&wanted)
     });
     view! {
         <div class="panel">{facts(known)}</div>
-        <section class="part"><header class="between"><h2>{t("每小时通话", "Calls by the hour")}</h2>{take}</header>
+        <section class="part"><header class="between"><h2>{t("每小时通话", "Calls per hour")}</h2>{take}</header>
         <div class="panel">{bars(&about, drawn.collect())}</div></section>
     }
     .into_any()

@@ -21,10 +21,10 @@ pub fn view(id: String) -> AnyView {
     let found = load(move || runs().with("cursor", &cursor())).every(5);
     let none = || {
         empty(
-            t("还没有运行过", "It has not come round yet"),
+            t("还没有执行记录", "No runs yet"),
             t(
-                "到了设定的时间，会按整张号码表呼叫一遍，并出现在这里。",
-                "At its next time a run of it calls the whole list, and stands here.",
+                "每次定期执行都会呼叫整张号码表，并显示在这里。",
+                "Each scheduled run calls the whole contact list and appears here.",
             ),
             nothing(),
         )

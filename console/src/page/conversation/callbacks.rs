@@ -29,16 +29,16 @@ fn draw(shown: RwSignal<CallbackDelivery>) -> AnyView {
     let delivery = shown.get();
     let wanted = delivery.id.clone();
     let again = session::may("deliveries:resend").then(|| {
-        button("again", t("重新发送", "Send again"), move |work| {
+        button("again", t("重新发送", "Resend"), move |work| {
             work.run(resent(wanted.clone()), move |delivery| {
-                toast(t("已重新发送", "Sent again"));
+                toast(t("已重新发送", "Resent"));
                 shown.set(delivery);
             });
         })
     });
     let known = vec![
-        (t("地址", "Address"), view! { <code>{delivery.url.clone()}</code> }.into_any()),
-        (t("发生于", "Caused"), time::when(&delivery.created_at)),
+        (t("回调地址", "URL"), view! { <code>{delivery.url.clone()}</code> }.into_any()),
+        (t("创建时间", "Created"), time::when(&delivery.created_at)),
         (t("下次尝试", "Next attempt"), time::when_some(delivery.next_at.as_ref())),
         ("webhook-id", id(&delivery.id)),
     ];
@@ -48,12 +48,12 @@ fn draw(shown: RwSignal<CallbackDelivery>) -> AnyView {
         column(t("结果", "Result"), "", |attempt| match attempt.status {
             Some(status) if (200..300).contains(&status) => badge(Tone::Good, &status.to_string()),
             Some(status) => badge(Tone::Bad, &status.to_string()),
-            None => badge(Tone::Bad, t("没有回答", "No answer")),
+            None => badge(Tone::Bad, t("无响应", "No response")),
         }),
-        column(t("耗时", "Took"), "num", |attempt| {
+        column(t("耗时", "Latency"), "num", |attempt| {
             format!("{} ms", attempt.latency_ms).into_any()
         }),
-        column(t("回答", "Answer"), "wide", |attempt| {
+        column(t("响应", "Response"), "wide", |attempt| {
             let said =
                 attempt.answer_head.clone().or_else(|| attempt.error.clone()).unwrap_or_default();
             view! { <code>{said}</code> }.into_any()
@@ -90,9 +90,9 @@ async fn resent(wanted: String) -> Result<CallbackDelivery, crate::api::Failure>
 pub fn state(state: DeliveryState, tries: u32) -> AnyView {
     match state {
         DeliveryState::Delivered => badge(Tone::Good, t("已送达", "Delivered")),
-        DeliveryState::Pending if tries == 0 => badge(Tone::Busy, t("发送中", "On its way")),
+        DeliveryState::Pending if tries == 0 => badge(Tone::Busy, t("待发送", "Pending")),
         DeliveryState::Pending => badge(Tone::Warn, t("等待重试", "Retrying")),
         DeliveryState::Failed => badge(Tone::Bad, t("失败", "Failed")),
-        DeliveryState::Disabled => badge(Tone::Bad, t("地址已停用", "Address disabled")),
+        DeliveryState::Disabled => badge(Tone::Bad, t("地址已停用", "URL disabled")),
     }
 }

@@ -83,20 +83,20 @@ fn none(stage: Stage) -> AnyView {
     let (title, next) = match stage {
         Stage::Waits => (
             t("还没有信令", "No signalling yet"),
-            t("开始呼叫后，它会出现在这里。", "It appears here once the call has begun."),
+            t("呼叫开始后显示信令。", "SIP messages appear when the call starts."),
         ),
         Stage::Runs => (
             t("还没有信令", "No signalling yet"),
             t(
-                "通话结束后，如果平台保留了信令，它会出现在这里。",
-                "It appears here once the call has ended, if the platform keeps it.",
+                "如果平台保留了信令，通话结束后即可查看。",
+                "SIP messages appear after the call ends, if they are retained.",
             ),
         ),
         Stage::Over => (
-            t("没有保留信令", "No signalling was kept"),
+            t("未保留信令", "No SIP trace retained"),
             t(
-                "平台通常只保留失败通话的信令，几天后删除。要保留全部，请运营者在 yunling.yaml 里设置 sip_trace: { keep: all }。",
-                "Usually only that of failed calls is kept, for some days. To have all of it, the operator sets sip_trace: { keep: all } in yunling.yaml.",
+                "默认只保留失败通话的信令，到期后删除。如需全部保留，请运营人员在 yunling.yaml 中设置 sip_trace: { keep: all }。",
+                "By default, only traces of failed calls are retained, for a limited time. To retain all traces, the operator sets sip_trace: { keep: all } in yunling.yaml.",
             ),
         ),
     };
@@ -168,10 +168,10 @@ fn draw(sip: ConversationSip, names: &[&'static str], chosen: RwSignal<Option<us
             chosen.get().and_then(|at| messages.with_value(|messages| messages.get(at).cloned()));
         match message {
             Some(message) => code(&message.text),
-            None => view! { <p class="soft">{t("点一条消息看全文。", "Choose a message to read it.")}</p> }.into_any(),
+            None => view! { <p class="soft">{t("点击消息查看完整内容。", "Select a message to view it.")}</p> }.into_any(),
         }
     };
-    let dropped = (sip.dropped > 0).then(|| view! { <p class="soft">{sip.dropped}{t(" 条消息没有保留", " messages were not kept")}</p> });
+    let dropped = (sip.dropped > 0).then(|| view! { <p class="soft">{sip.dropped}{t(" 条消息未保留", " messages not retained")}</p> });
     view! {
         <div class="ladder">
             <div class="steps"><svg width=width height=height viewBox=format!("0 0 {width} {height}")>{lines.collect_view()}{arrows.collect_view()}</svg></div>
@@ -187,7 +187,7 @@ fn label(message: &SipMessage) -> String {
         _ => message.start_line.trim_start_matches("SIP/2.0 ").to_owned(),
     };
     if message.repeated {
-        label += t("（重发）", " (again)");
+        label += t("（重传）", " (retransmission)");
     }
     label
 }

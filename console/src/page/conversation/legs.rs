@@ -23,7 +23,7 @@ fn name(leg: &TimelineLeg) -> &'static str {
 
 pub fn view(legs: &[TimelineLeg]) -> AnyView {
     let columns = vec![
-        column(t("一方", "Party"), "", |leg: &TimelineLeg| {
+        column(t("通话方", "Party"), "", |leg: &TimelineLeg| {
             (name(leg), leg.agent_no.as_ref().map(|agent| format!(" {agent}"))).into_any()
         }),
         column(t("号码", "Number"), "num", |leg| {
@@ -34,7 +34,7 @@ pub fn view(legs: &[TimelineLeg]) -> AnyView {
         column(t("线路", "Trunk"), "", |leg| {
             leg.trunk.clone().unwrap_or_else(|| "—".to_owned()).into_any()
         }),
-        column(t("状态", "State"), "", |leg| {
+        column(t("状态", "Status"), "", |leg| {
             let result = leg
                 .outcome
                 .as_deref()
@@ -42,13 +42,13 @@ pub fn view(legs: &[TimelineLeg]) -> AnyView {
             let why = leg.reason.as_ref().map(said);
             view! { <span class="stack">{state(&leg.state, result)}{why.map(|why| view! { <span class="soft">{why}</span> })}</span> }.into_any()
         }),
-        column(t("振铃", "Rang for"), "num", |leg| {
+        column(t("振铃时长", "Ring time"), "num", |leg| {
             between(leg.ring_at.as_ref(), leg.answered_at.as_ref().or(leg.ended_at.as_ref()))
         }),
-        column(t("通话", "Talked for"), "num", |leg| {
+        column(t("通话时长", "Talk time"), "num", |leg| {
             between(leg.answered_at.as_ref(), leg.ended_at.as_ref())
         }),
-        column(t("丢包", "Lost"), "num", |leg| {
+        column(t("丢包率", "Packet loss"), "num", |leg| {
             quality(leg, |quality| format!("{} %", quality.lost_percent))
         }),
         column(t("抖动", "Jitter"), "num", |leg| {

@@ -27,7 +27,7 @@ const PAUSE: Duration = Duration::from_secs(2);
 
 /// The page of the conversation that an identifier names: its own, a call's or its request's.
 pub fn page(wanted: &str) -> AnyView {
-    let title = t("通话详情", "Conversation");
+    let title = t("通话详情", "Call details");
     view! { {head(title, "", id(wanted))}{story(wanted)} }.into_any()
 }
 
@@ -144,7 +144,7 @@ fn draw(whole: ConversationTimeline, told: RwSignal<Vec<ConversationTimelineEven
         _ => view! {
             {recordings.get_value().into_iter().map(player::view).collect_view()}
             {events::view(all, names.get_value())}
-            {section(t("各方", "Parties"), legs::view(&legs.read_value()))}
+            {section(t("通话各方", "Parties"), legs::view(&legs.read_value()))}
         }
         .into_any(),
     };
@@ -157,19 +157,19 @@ fn summary(about: TimelineHead) -> AnyView {
         about.reason.as_ref().map(|reason| view! { <span class="soft">{said(reason)}</span> });
     let mut known = vec![
         (t("结果", "Result"), view! { <span class="stack">{state}{reason}</span> }.into_any()),
-        (t("类型", "Kind"), words::kind(&about.kind).into_any()),
-        (t("被叫", "Called"), view! { <span class="num">{about.to}</span> }.into_any()),
+        (t("类型", "Type"), words::kind(&about.kind).into_any()),
+        (t("被叫", "Callee"), view! { <span class="num">{about.to}</span> }.into_any()),
         (
             if about.kind == "inbound" {
                 t("主叫", "Caller")
             } else {
-                t("显示号码", "Shown number")
+                t("显示号码", "Caller ID")
             },
             view! { <span class="num">{about.from.unwrap_or_else(|| "—".to_owned())}</span> }
                 .into_any(),
         ),
-        (t("开始", "Began"), time::when(&about.started_at)),
-        (t("请求", "Request"), id(&about.request_id)),
+        (t("开始时间", "Start time"), time::when(&about.started_at)),
+        (t("请求 ID", "Request ID"), id(&about.request_id)),
         (t("应用", "Application"), id(&about.application_sid)),
     ];
     if let Some(text) = about.user_data.filter(|text| !text.is_empty()) {

@@ -53,7 +53,7 @@ pub fn view(recording: Recording) -> AnyView {
         let (fetch, size) = (fetch.clone(), size.clone());
         (is_large && sound.read().is_none()).then(|| view! {
             <button type="button" disabled=move || work.is_busy() aria-busy=move || work.is_busy().to_string() on:click=move |_| fetch()>
-                {icon("try")}{t("载入录音", "Load it")}{size}
+                {icon("try")}{t("加载录音", "Load recording")}{size}
             </button>
         })
     };
@@ -77,9 +77,9 @@ pub fn view(recording: Recording) -> AnyView {
 /// Why there is nothing to listen to.
 fn state(state: &str) -> AnyView {
     match state {
-        "writing" => badge(Tone::Busy, t("录音中", "Being recorded")),
+        "writing" => badge(Tone::Busy, t("录音中", "Recording")),
         "deleted" => badge(Tone::Plain, t("已删除", "Deleted")),
-        _ => badge(Tone::Bad, t("没有录成", "Not recorded")),
+        _ => badge(Tone::Bad, t("录音失败", "Recording failed")),
     }
 }
 

@@ -22,10 +22,12 @@ use crate::{session, time};
 
 pub fn page() -> AnyView {
     let applications = load(|| list_applications().with("limit", "100"));
-    let about =
-        t("通知、外呼任务和队列播放的语音文件。", "What notices, campaigns and queues play.");
+    let about = t(
+        "用于语音通知、外呼任务和队列的语音文件。",
+        "Audio for voice notifications, campaigns and queues.",
+    );
     view! {
-        {head(t("语音文件", "Media library"), about, link("/media-documents", "docs", "YAML"))}
+        {head(t("语音文件", "Audio files"), about, link("/media-documents", "docs", "YAML"))}
         {applications.show(|found| {
             let named: Vec<(String, String)> = found.resources.into_iter().map(|one| {
                 let name = one.document.name.filter(|name| !name.is_empty());
@@ -33,8 +35,8 @@ pub fn page() -> AnyView {
             }).collect();
             let Some((first, _)) = named.first().cloned() else {
                 return empty(
-                    t("先建一个应用", "Make an application first"),
-                    t("语音文件属于应用。", "Media belong to an application."),
+                    t("请先创建应用", "Create an application first"),
+                    t("语音文件属于应用。", "Each audio file belongs to an application."),
                     link("/applications", "app", t("应用", "Applications")),
                 );
             };
@@ -58,15 +60,15 @@ fn library(applications: &[(String, String)], application: Signal<String>) -> An
     let add = may.then(|| {
         view! {
             <button type="button" class="main" on:click=move |_| open.set(true)>{icon("plus")}{t("添加", "Add")}</button>
-            {dialog(open, t("添加语音文件", "Add a recording"), move || upload(application, open, found))}
+            {dialog(open, t("添加语音文件", "Add audio file"), move || upload(application, open, found))}
         }
     });
     let none = || {
         empty(
-            t("还没有语音文件", "There are no recordings yet"),
+            t("还没有语音文件", "No audio files yet"),
             t(
-                "上传 WAV、MP3、M4A（AAC）、Ogg 或 FLAC，或者直接用麦克风录。",
-                "Upload WAV, MP3, M4A (AAC), Ogg or FLAC, or record one with the microphone.",
+                "上传 WAV、MP3、M4A（AAC）、Ogg 或 FLAC 文件，或使用麦克风录制。",
+                "Upload WAV, MP3, M4A (AAC), Ogg or FLAC, or record with the microphone.",
             ),
             nothing(),
         )
@@ -84,25 +86,25 @@ fn columns(may: bool, found: Load<MediaPage>) -> Vec<Column<Media>> {
         column(t("名称", "Name"), "", |one: &Media| {
             view! { <code>{one.name.clone()}</code> }.into_any()
         }),
-        column(t("时长", "Length"), "num", |one| {
+        column(t("时长", "Duration"), "num", |one| {
             time::length(f64::from(one.length_ms) / 1_000.0).into_any()
         }),
         column(t("响度", "Loudness"), "num", |one| {
             one.loudness.as_ref().map(|loud| format!("{:.0} LUFS", loud.after_lufs)).into_any()
         }),
-        column(t("提示", "Notes"), "wide", |one| {
+        column(t("警告", "Warnings"), "wide", |one| {
             let notes = one.warnings.iter().map(|warning| {
                 view! { <span title=warning.text.clone()>{badge(Tone::Warn, note(&warning.code))}</span> }
             });
             view! { <span class="stack">{notes.collect_view()}</span> }.into_any()
         }),
-        column(t("更新于", "Changed"), "num", |one| time::when(&one.updated_at)),
+        column(t("更新时间", "Updated"), "num", |one| time::when(&one.updated_at)),
         column_with("", "", move |one: &Media| {
             let heard = (one.appid.clone(), one.name.clone());
             let (taken, gone) = (heard.clone(), heard.clone());
             let what = t(
-                "还在使用它的外呼任务和队列会让删除失败，并告诉您是哪些。",
-                "Where a campaign or a queue still plays it, it stays, and you are told which.",
+                "将删除该语音文件。仍被外呼任务或队列使用的文件无法删除。",
+                "This deletes the audio file. A file that a campaign or queue still uses cannot be deleted.",
             );
             let delete = may.then(|| {
                 confirm(t("删除", "Delete"), what, move |work, open| {
@@ -136,8 +138,8 @@ fn upload(application: Signal<String>, open: RwSignal<bool>, found: Load<MediaPa
     let fields = view! {
         {chosen}
         {recorder::recorder(recorded)}
-        {text("name", t("名称", "Name")).hint(t("通知的 contents 用它引用；不填则用文件名。", "What contents call it; empty: the file's own name.")).example("prompt1.wav").view(Some(work))}
-        {check("normalise", t("调到通常的响度", "Bring it to the usual loudness")).value("true").view(Some(work))}
+        {text("name", t("名称", "Name")).hint(t("在 contents 中引用的名称，默认为文件名。", "The name used in contents. Default: the file name.")).example("prompt1.wav").view(Some(work))}
+        {check("normalise", t("响度标准化", "Normalise loudness")).value("true").view(Some(work))}
     };
     form(work, fields.into_any(), t("保存", "Save"), move |values: Values| {
         let file = values.file("file");
@@ -148,7 +150,7 @@ fn upload(application: Signal<String>, open: RwSignal<bool>, found: Load<MediaPa
             }
             (None, Some(file)) => (file.clone().into(), file.name()),
             (None, None) => {
-                return toast(t("请选择文件或录音", "Choose a file, or record something"));
+                return toast(t("请选择文件或录音", "Choose a file or record audio"));
             }
         };
         let name = values.some("name").unwrap_or(own);
@@ -172,7 +174,7 @@ fn note(code: &str) -> &str {
         "channels_cancel" => t("声道互相抵消", "Channels cancel out"),
         "too_quiet" => t("声音太小", "Too quiet"),
         "peaks_limited" => t("峰值已压低", "Peaks limited"),
-        "damaged_parts_left_out" => t("略去了损坏的部分", "Damaged parts left out"),
+        "damaged_parts_left_out" => t("已跳过损坏部分", "Corrupt parts skipped"),
         other => other,
     }
 }

@@ -59,7 +59,7 @@ pub fn recorder(taken: RwSignal<Option<Vec<u8>>>) -> AnyView {
             let length = move || time::length((now.get() - since).max(0.0) / 1_000.0);
             view! { <button type="button" class="danger" on:click=move |_| stop()>{icon("record")}{t("停止", "Stop")}" "<span class="num">{length}</span></button> }.into_any()
         }
-        Stage::Refused => view! { <p class="soft">{t("浏览器没有允许使用麦克风。", "The browser does not let the page hear the microphone.")}</p> }.into_any(),
+        Stage::Refused => view! { <p class="soft">{t("浏览器未授权使用麦克风。", "The browser denied access to the microphone.")}</p> }.into_any(),
     }
     };
     let heard = move || {

@@ -19,13 +19,13 @@ pub fn view() -> AnyView {
                 "en" => t("英文", "English").into_any(),
                 other => other.to_owned().into_any(),
             }),
-            column(t("语音包", "Pack"), "mono", |pack| pack.source.clone().into_any()),
-            column(t("声音", "Voice"), "", |pack| or_none(&pack.voice)),
+            column(t("语音包", "Voice pack"), "mono", |pack| pack.source.clone().into_any()),
+            column(t("音色", "Voice"), "", |pack| or_none(&pack.voice)),
             column(t("许可", "Licence"), "", |pack| or_none(&pack.licence)),
-            column(t("提示", "Notes"), "wide", |pack| match pack.warnings.as_slice() {
+            column(t("警告", "Warnings"), "wide", |pack| match pack.warnings.as_slice() {
                 [] => nothing(),
                 warnings => {
-                    let count = format!("{}{}", warnings.len(), t(" 条", " to look at"));
+                    let count = format!("{}{}", warnings.len(), t(" 条", " to review"));
                     view! { <span title=warnings.join("\n")>{badge(Tone::Warn, &count)}</span> }
                         .into_any()
                 }
@@ -34,14 +34,14 @@ pub fn view() -> AnyView {
     };
     let packs = load(list_prompt_packs);
     let about = t(
-        "号码、数字、金额和时间由平台说出，不用录音。",
-        "Digits, numbers, amounts and times are said by the platform: nobody has to record them.",
+        "号码、数值、金额和时间由内置语音播报，无需上传语音文件。",
+        "Built-in voices read out digits, numbers, amounts and times. No audio files are needed.",
     );
     let content = view! {
         <p class="soft">{about}</p>
         {packs.show(move |found| table(&found.prompt_packs, &columns(), None))}
     };
-    section(t("平台的声音", "The platform's voices"), content.into_any())
+    section(t("内置语音", "Built-in voices"), content.into_any())
 }
 
 fn or_none(text: &str) -> AnyView {

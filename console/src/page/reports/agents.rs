@@ -58,12 +58,14 @@ fn chart(mut agents: Vec<AgentSummary>) -> AnyView {
 
 fn columns() -> Vec<Column<AgentSummary>> {
     vec![
-        column(t("工号", "Agent"), "num", |one: &AgentSummary| one.agent_no.clone().into_any()),
+        column(t("坐席工号", "Agent"), "num", |one: &AgentSummary| {
+            one.agent_no.clone().into_any()
+        }),
         column(t("姓名", "Name"), "", |one| one.name.clone().into_any()),
         column(t("通话数", "Calls"), "num", |one| one.calls.into_any()),
         column(t("队列通话", "Queue calls"), "num", |one| one.queue_calls.into_any()),
         column(t("漏接", "Missed"), "num", |one| one.missed.into_any()),
-        column(t("通话时长", "Talk"), "num", |one| duration(one.talk_ms).into_any()),
+        column(t("通话时长", "Talk time"), "num", |one| duration(one.talk_ms).into_any()),
         column(t("保持", "Hold"), "num", |one| duration(one.hold_ms).into_any()),
         column(t("话后整理", "Wrap-up"), "num", |one| duration(one.wrap_up_ms).into_any()),
         column(t("平均处理时长", "Avg. handle"), "num", |one| {
@@ -86,7 +88,7 @@ fn history(agent: String, since: String, until: String) -> AnyView {
     });
     let columns = || {
         vec![
-            column(t("状态", "State"), "", |one: &AgentPeriod| {
+            column(t("状态", "Status"), "", |one: &AgentPeriod| {
                 words::activity(one.activity.as_str(), one.pause_cause.as_deref())
             }),
             column(t("开始", "Start"), "num", |one| time::when(&one.started_at)),

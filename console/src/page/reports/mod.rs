@@ -47,7 +47,8 @@ fn in_period<T>(request: Request<T>) -> Request<T> {
 
 /// The period, further filters and the CSV button.
 fn toolbar(further: Vec<Field>, file: &str, csv: fn() -> Request<Raw>) -> AnyView {
-    let mut fields = vec![moment("since", t("从", "From")), moment("until", t("到", "Until"))];
+    let mut fields =
+        vec![moment("since", t("开始时间", "From")), moment("until", t("结束时间", "To"))];
     fields.extend(further);
     view! { <div class="between report-tools">{filters(fields)}{download(file, t("下载 CSV", "Download CSV"), "text/csv", csv)}</div> }.into_any()
 }

@@ -136,7 +136,7 @@ fn chart(report: &QueueReport) -> AnyView {
     let outcomes = [
         (Tone::Good, t("接听", "Answered"), total.answered),
         (Tone::Bad, t("放弃", "Abandoned"), total.abandoned),
-        (Tone::Warn, t("溢出", "Diverted"), total.diverted),
+        (Tone::Warn, t("溢出", "Overflowed"), total.diverted),
         (Tone::Busy, t("预约回拨", "Call-backs"), total.call_backs),
     ];
     view! {
@@ -155,7 +155,7 @@ fn columns(first: &'static str) -> Vec<Column<Row>> {
         column(t("进线", "Offered"), "num", |row| row.1.offered.into_any()),
         column(t("接听", "Answered"), "num", |row| row.1.answered.into_any()),
         column(t("放弃", "Abandoned"), "num", |row| row.1.abandoned.into_any()),
-        column(t("溢出", "Diverted"), "num", |row| row.1.diverted.into_any()),
+        column(t("溢出", "Overflowed"), "num", |row| row.1.diverted.into_any()),
         column(t("预约回拨", "Call-backs"), "num", |row| row.1.call_backs.into_any()),
         column(t("服务水平", "Service level"), "num", |(_, metrics, target)| {
             let shown = percent(metrics.service_level);

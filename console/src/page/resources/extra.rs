@@ -18,12 +18,10 @@ pub fn actions(path: &str, one: &Resource) -> AnyView {
     match path {
         "accounts" | "sub-accounts" => enter(one),
         "applications" => {
-            link(&format!("/media?application={key}"), "media", t("语音文件", "Media library"))
+            link(&format!("/media?application={key}"), "media", t("语音文件", "Audio files"))
         }
         "flows" => crate::page::try_it::inbound_link(),
-        "trunk-documents" => {
-            link(&format!("/trunks/{key}"), "live", t("实时状态", "How it is now"))
-        }
+        "trunk-documents" => link(&format!("/trunks/{key}"), "live", t("实时状态", "Status")),
         _ => nothing(),
     }
 }
@@ -32,7 +30,7 @@ pub fn actions(path: &str, one: &Resource) -> AnyView {
 pub fn enter(one: &Resource) -> AnyView {
     let name = one.document["name"].as_str().unwrap_or_default();
     let (account, name) = (one.key.clone(), name.to_owned());
-    button("right", t("进入", "Work in it"), move |work| {
+    button("right", t("进入", "Switch to account"), move |work| {
         let (account, name) = (account.clone(), name.clone());
         // An account that names no zone has the node's, which its document does not tell.
         work.run(get_policy().in_account(&account).send(), move |policy| {
@@ -59,19 +57,19 @@ pub fn secrets(kind: Kind, key: &str, secrets: &Map<String, Value>) -> AnyView {
         work.run(rotate_webhook_secret(&rotated).send(), move |made| fresh.set(Some(made.secret)));
     });
     let what = t(
-        "先确认您的程序已经在用新密钥。",
-        "Make sure that your program uses the new one already.",
+        "请先确认业务系统已改用新密钥。",
+        "Make sure that your system already uses the new secret.",
     );
-    let retire = confirm(t("停用旧密钥", "Retire the old one"), what, move |work, open| {
+    let retire = confirm(t("停用旧密钥", "Retire old secret"), what, move |work, open| {
         work.run(retire_webhook_secret(&retired).send(), move |()| {
             open.set(false);
-            toast(t("旧密钥已停用", "The old secret is retired"));
+            toast(t("旧密钥已停用", "Old secret retired"));
         });
     });
     let buttons = kind.may_change().then(|| view! { <p class="stack">{rotate}{retire}</p> });
     let content = view! {
         <div class="panel">{prints.collect_view()}
-        <p class="soft">{t("回调用它签名。轮换后新旧密钥同时有效，直到停用旧的。", "Callbacks are signed with it. After a rotation both hold until the old one is retired.")}</p>
+        <p class="soft">{t("用于回调签名。轮换后新旧密钥同时有效，直到停用旧密钥。", "Signs callbacks. After a rotation, both secrets are valid until you retire the old one.")}</p>
         {move || fresh.get().map(|secret| once(&secret))}{buttons}</div>
     };
     section(t("签名密钥", "Signing secret"), content.into_any())

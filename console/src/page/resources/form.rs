@@ -28,7 +28,7 @@ pub fn view(kind: Kind, resource: Load<Resource>) -> AnyView {
             plan::ask(work, request, version, None, planned);
         };
         let form = if may {
-            form(work, fields.into_any(), t("查看更改", "See the changes"), send)
+            form(work, fields.into_any(), t("预览并保存", "Review and save"), send)
         } else {
             fields.into_any()
         };

@@ -133,7 +133,7 @@ pub fn page(path: &str) -> Option<AnyView> {
         }
         link(&format!("/{}/~new", kind.path), "plus", t("新建", "New"))
     };
-    let none = move || empty(t("这里还是空的", "There is nothing yet"), kind.about, make());
+    let none = move || empty(t("暂无数据", "No items yet"), kind.about, make());
     let rows = move |page: Resources| {
         let rows = page.resources.into_iter().map(|one| (kind.path, one));
         (rows.collect::<Vec<_>>(), page.next_cursor)
@@ -151,8 +151,8 @@ fn columns(kind: Kind) -> Vec<Column<(&'static str, Resource)>> {
     let name = match kind.named_by {
         "sid" => "SID",
         "number" => t("号码", "Number"),
-        "prefix" => t("号码开头", "Prefix"),
-        "email" => t("邮箱", "E-mail"),
+        "prefix" => t("号码前缀", "Prefix"),
+        "email" => t("邮箱", "Email"),
         _ => t("标识", "Name"),
     };
     let mut columns: Vec<Column<(&'static str, Resource)>> =
@@ -164,8 +164,9 @@ fn columns(kind: Kind) -> Vec<Column<(&'static str, Resource)>> {
             brief(one.document.get(*field)).into_any()
         })
     }));
-    columns.push(column(t("由谁管理", "Managed by"), "", |(_, one)| owner(&one.owner)));
-    columns.push(column(t("更新于", "Changed"), "num", |(_, one)| time::when(&one.updated_at)));
+    columns.push(column(t("管理方式", "Managed by"), "", |(_, one)| owner(&one.owner)));
+    columns
+        .push(column(t("更新时间", "Updated"), "num", |(_, one)| time::when(&one.updated_at)));
     if matches!(kind.path, "accounts" | "sub-accounts") {
         columns.push(column("", "", |(_, one)| extra::enter(one)));
     }
@@ -212,7 +213,7 @@ pub fn one(path: &str, key: &str) -> Option<AnyView> {
         let title = title.filter(|title| !title.is_empty()).unwrap_or(&one.key).to_owned();
         let gone = one.key.clone();
         let delete = kind.may_make().then(|| {
-            let what = t("它和属于它的一切都会删除。还被引用时不会删除，并告诉您是谁。", "It goes with all that belongs to it. Where others refer to it, it stays, and you are told which.");
+            let what = t("将删除该项及其包含的全部内容。仍被引用时无法删除。", "This deletes the item and everything it contains. An item that is still in use cannot be deleted.");
             confirm(t("删除", "Delete"), what, move |work, open| {
                 work.run(kind.at::<()>("DELETE", &gone, "").send(), move |()| {
                     open.set(false);
@@ -223,17 +224,17 @@ pub fn one(path: &str, key: &str) -> Option<AnyView> {
         let may = kind.may_give() && kind.may_change_one(&one);
         let detach = one.owner.strip_prefix("file:").filter(|_| may).map(|set| {
             let key = one.key.clone();
-            let detach = button("", t("改由控制台管理", "Let the console manage it"), move |work| {
+            let detach = button("", t("改由控制台管理", "Manage in console"), move |work| {
                 work.run(kind.at::<Resource>("POST", &key, "/detach").send(), move |now| {
-                    toast(t("现在由控制台管理", "The console manages it now"));
+                    toast(t("已改由控制台管理", "Now managed in the console"));
                     resource.put(now);
                 });
             });
-            view! { <p class="managed">{t("它由文件 ", "It is managed by the file set ")}<code>{set.to_owned()}</code>{t(" 管理：下次 yunling apply 会保留这里的更改，两边都改过的字段会报告冲突。", ". The next yunling apply keeps what is changed here, and reports what both sides changed.")}{detach}</p> }
+            view! { <p class="managed">{t("由配置文件集 ", "Managed by the file set ")}<code>{set.to_owned()}</code>{t(" 管理。下次执行 yunling apply 时会保留此处的更改，两边都修改过的字段将报告冲突。", ". The next yunling apply keeps changes made here and reports a conflict for fields changed in both places.")}{detach}</p> }
         });
         view! {
             {head(&title, "", view! { {extra::actions(kind.path, &one)}{delete} }.into_any())}
-            <p class="summary soft stack"><code>{one.key.clone()}</code>{copy(&one.key)}{owner(&one.owner)}{t("更新于 ", "changed ")}{time::when(&one.updated_at)}</p>{detach}
+            <p class="summary soft stack"><code>{one.key.clone()}</code>{copy(&one.key)}{owner(&one.owner)}{t("更新于 ", "Updated ")}{time::when(&one.updated_at)}</p>{detach}
         }
         .into_any()
     };

@@ -53,7 +53,7 @@ pub fn ask(
     let asked = request.clone().answered_with::<Changes>().with("plan", "true");
     work.run(asked.send(), move |changes| {
         if changes.changes.is_empty() && changes.problems.is_empty() {
-            toast(t("没有更改", "Nothing is changed"));
+            toast(t("没有更改", "No changes"));
         } else {
             planned.set(Some(Planned { changes, files, request }));
         }
@@ -88,8 +88,8 @@ pub fn dialog(planned: Plan, resource: Load<Resource>) -> AnyView {
             column(t("字段", "Field"), "", |change: &Change| {
                 view! { <code>{change.path.clone()}</code> }.into_any()
             }),
-            column(t("现在", "Now"), "wide", |change| side(change, change.from.as_ref())),
-            column(t("改为", "Then"), "wide", |change| side(change, change.to.as_ref())),
+            column(t("原值", "Old value"), "wide", |change| side(change, change.from.as_ref())),
+            column(t("新值", "New value"), "wide", |change| side(change, change.to.as_ref())),
         ];
         view! {
             <ul class="problems">{problems.collect_view()}</ul>
@@ -103,7 +103,7 @@ pub fn dialog(planned: Plan, resource: Load<Resource>) -> AnyView {
         }
         .into_any()
     };
-    dialog_of(open, t("将要更改", "What will change"), content)
+    dialog_of(open, t("确认更改", "Review changes"), content)
 }
 
 /// What differs in the file, as tools for versions show it.
@@ -137,9 +137,9 @@ pub fn told(written: &Written, on: &str) -> AnyView {
     });
     view! {
         <section class="panel once" role="status">
-            <p>{t("请现在复制保存：以下内容只显示这一次。", "Copy this now: it is shown only this once.")}</p>
+            <p>{t("请立即复制并妥善保存以下内容，之后不再显示。", "Copy these values now. They will not be shown again.")}</p>
             <dl>{secrets.collect_view()}</dl>
-            {link(on, "right", t("继续", "Go on"))}
+            {link(on, "right", t("继续", "Continue"))}
         </section>
     }
     .into_any()

@@ -46,7 +46,7 @@ fn editor(kind: Kind, key: &str, resource: Load<Resource>, text: &str) -> AnyVie
     };
     let may = resource.get_untracked().is_some_and(|one| kind.may_change_one(&one));
     let inside = if may {
-        form(work, fields, t("查看更改", "See the changes"), send)
+        form(work, fields, t("预览并保存", "Review and save"), send)
     } else {
         crate::part::code(text)
     };
@@ -63,14 +63,14 @@ pub fn new(kind: Kind, done: impl Fn(Written) + Copy + 'static) -> AnyView {
     let work = Work::new();
     let (list, empty) = outline(kind);
     let hint = t(
-        "也可以粘贴另一个的文件，把名称改掉。",
-        "The file of another one will do, once its name is changed.",
+        "也可以粘贴现有配置的 YAML，再修改名称。",
+        "You can also paste the YAML of an existing item and change its name.",
     );
     let field = area("yaml", t("文件", "File"), 16).value(&empty).hint(hint).required();
     form(work, field.view(Some(work)), t("新建", "Create"), move |values: Values| {
         let yaml = values.exact("yaml").replace("\r\n", "\n");
         let Some(name) = named(&yaml, &list, kind.named_by) else {
-            let missing = t("文件里缺少：", "The file does not say: ");
+            let missing = t("缺少字段：", "Missing field: ");
             return toast(&format!("{missing}{list}[0].{}", kind.named_by));
         };
         let request = kind.at::<Written>("PUT", &name, "").header("If-None-Match", "*");

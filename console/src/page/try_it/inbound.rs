@@ -40,7 +40,8 @@ pub fn demo() -> RwSignal<Option<Demo>> {
 /// A link to the form, where there is a demo.
 pub fn link() -> AnyView {
     let demo = demo();
-    let link = |_| part::link(&format!("/try?call={TAB}"), "try", t("模拟来电", "Try it"));
+    let link =
+        |_| part::link(&format!("/try?call={TAB}"), "try", t("模拟来电", "Simulate inbound call"));
     (move || demo.get().map(link)).into_any()
 }
 
@@ -56,7 +57,7 @@ pub fn view(demo: &Demo, made: Made) -> AnyView {
         )),
     ];
     let fields = fields.map(|field| field.view(Some(work))).collect_view().into_any();
-    form(work, fields, t("模拟来电", "Call in"), move |values: Values| {
+    form(work, fields, t("模拟来电", "Simulate inbound call"), move |values: Values| {
         let (from, to, keys) = (values.some("from"), values.text("to"), values.text("keys"));
         let call = json!({ "from": from, "to": to, "keys": keys });
         let request = Request::<Value>::to("POST", "/dev/call-in").json(&call);

@@ -27,8 +27,8 @@ impl What {
     /// What this reader may have done, each with its word in the address and its name.
     fn all() -> Vec<(Self, &'static str, &'static str)> {
         let notices = [
-            (Self::Notice, "", t("语音通知", "Notice")),
-            (Self::Captcha, "captcha", t("语音验证码", "Captcha")),
+            (Self::Notice, "", t("语音通知", "Voice notification")),
+            (Self::Captcha, "captcha", t("语音验证码", "Voice verification code")),
         ];
         let click = (Self::Click, "click", t("点击呼叫", "Click-to-call"));
         let notices = notices.into_iter().filter(|_| session::may("notices:send"));
@@ -57,8 +57,8 @@ pub fn page() -> AnyView {
     let what = Memo::new(|_| What::asked());
     let top = |actions| {
         let about = t(
-            "打一个真实的电话，实时看它的全过程。",
-            "Make a real call, and watch all that happens to it.",
+            "发起真实呼叫，实时查看通话过程。",
+            "Place a real call and follow its progress live.",
         );
         head(t("试一试", "Try it"), about, actions)
     };
@@ -70,8 +70,8 @@ pub fn page() -> AnyView {
     let inside = move |applications: ApplicationResources| {
         if applications.resources.is_empty() {
             return empty(
-                t("先建一个应用", "Make an application first"),
-                t("呼叫总是由一个应用发起。", "Every call is made for an application."),
+                t("请先创建应用", "Create an application first"),
+                t("每次呼叫都需要指定应用。", "Every call belongs to an application."),
                 link("/applications", "app", t("应用", "Applications")),
             );
         }

@@ -68,8 +68,8 @@ pub fn view(made: Made) -> AnyView {
     if made_id.is_empty() {
         let note = if sees_calls {
             t(
-                "拨打后，这里会一步步显示：请求、放行、振铃、接听、按键、回调。",
-                "After you call, it all appears here step by step: the request, the decision, ringing, the answer, keys, callbacks.",
+                "拨打后将依次显示请求、规则校验、振铃、接听、按键和回调。",
+                "Place a call to see its timeline: request, policy check, ringing, answer, key presses and callbacks.",
             )
         } else {
             t("拨打后，可以在这里结束通话。", "After you call, you can end the call here.")
@@ -79,7 +79,7 @@ pub fn view(made: Made) -> AnyView {
     let shown = if sees_calls { story(&made_id) } else { dialled(made.application.get(), made_id) };
     view! {
         {shown}
-        <details class="curl"><summary>{t("同一个请求，用 curl", "The same request by curl")}</summary>{code(&curl)}</details>
+        <details class="curl"><summary>{t("等效的 curl 命令", "Equivalent curl command")}</summary>{code(&curl)}</details>
     }
     .into_any()
 }
@@ -88,20 +88,20 @@ pub fn view(made: Made) -> AnyView {
 /// read calls.
 fn dialled(application: String, conversation: String) -> AnyView {
     let known = id(&conversation);
-    let end = button("cross", t("结束通话", "End the call"), move |work| {
+    let end = button("cross", t("结束通话", "End call"), move |work| {
         let account = session::account().unwrap_or_default();
         let cancel = ConversationAction::CancelCall(CancelCall {});
         let request = act_on_conversation(&account, &application, &conversation, &cancel);
         work.run(async move { of_click(request.send().await?) }, |_| {
-            toast(t("通话已结束", "The call is over"));
+            toast(t("通话已结束", "Call ended"));
         });
     });
     view! {
         <div class="panel dialled">
             <p>{badge(Tone::Good, t("已拨出", "Dialled"))}{known}</p>
             <p class="soft">{t(
-                "先接通的电话会响铃，接听后再接通另一方。",
-                "The telephone that is called first rings; once it is answered, the other one is called.",
+                "先呼叫主叫，主叫接听后再呼叫被叫。",
+                "The caller's phone rings first. When the caller answers, the callee is dialled.",
             )}</p>
             {end}
         </div>

@@ -22,52 +22,48 @@ pub fn application_kept_as() -> String {
 pub fn view(what: What, known: &Known, made: Made) -> AnyView {
     let work = Work::new();
     let application = application(known);
-    let usual = ("", t("应用的默认号码", "The application's usual one"));
+    let usual = ("", t("应用默认号码", "Application default"));
     let numbers: Vec<(&str, &str)> = std::iter::once(usual)
         .chain(known.numbers.iter().map(|number| (number.as_str(), number.as_str())))
         .collect();
-    let from = choice("from", t("显示号码", "Number shown"), &numbers);
+    let from = choice("from", t("显示号码", "Caller ID"), &numbers);
     let number = |name, label| text(name, label).required().example("138…");
     let fields: Vec<Field> = match what {
         What::Notice => vec![
-            number("to", t("被叫号码", "Number to call")).hint(if known.is_dev {
-                digits()
-            } else {
-                ""
-            }),
+            number("to", t("被叫号码", "Callee")).hint(if known.is_dev { digits() } else { "" }),
             choice(
                 "type",
-                t("要说的内容", "What to say"),
+                t("内容类型", "Message type"),
                 &[
-                    ("digits", t("数字，逐位", "Digits, one by one")),
-                    ("number", t("数目", "A number")),
-                    ("money", t("金额", "An amount of money")),
-                    ("time", t("日期和时间", "A date and time")),
-                    ("voice", t("媒体库里的录音", "A recording of the media library")),
+                    ("digits", t("逐位播报", "Digits")),
+                    ("number", t("数值", "Number")),
+                    ("money", t("金额", "Amount")),
+                    ("time", t("日期和时间", "Date and time")),
+                    ("voice", t("语音文件", "Audio file")),
                 ],
             )
             .required(),
-            text("content", t("内容", "Contents")).value("123").required().hint(t(
+            text("content", t("播报内容", "Message")).value("123").required().hint(t(
                 "例如 123、2.14、2013-07-30 或 prompt1.wav。",
-                "Such as 123, 2.14, 2013-07-30 or prompt1.wav.",
+                "For example 123, 2.14, 2013-07-30 or prompt1.wav.",
             )),
-            text("finishkey", t("确认键", "Key that confirms")).value("1"),
+            text("finishkey", t("确认键", "Confirmation key")).value("1"),
             application,
             from,
         ],
         What::Captcha => vec![
-            number("to", t("被叫号码", "Number to call")),
+            number("to", t("被叫号码", "Callee")),
             text("code", t("验证码", "Code")).value("4826").required(),
             application,
             from,
         ],
         What::Click => vec![
-            number("caller", t("先接通", "Called first")),
-            number("callee", t("再接通", "Then connected with")),
+            number("caller", t("主叫号码（先呼叫）", "Caller (dialled first)")),
+            number("callee", t("被叫号码", "Callee")),
             choice(
                 "record",
                 t("录音", "Recording"),
-                &[("2", t("双声道", "both sides")), ("0", t("不录", "none"))],
+                &[("2", t("双声道", "Stereo")), ("0", t("不录音", "Off"))],
             ),
             application,
         ],
@@ -102,8 +98,8 @@ fn application(known: &Known) -> Field {
         return choice("appid", label, &applications).required();
     }
     let hint = t(
-        "应用的 APPID，管理员可以告诉你；这个浏览器会记住它。",
-        "Its APPID: an admin can tell you. This browser remembers it.",
+        "可向管理员获取 APPID，浏览器会记住该值。",
+        "Ask an admin for the APPID. This browser remembers it.",
     );
     text("appid", label)
         .value(&recall(&application_kept_as()).unwrap_or_default())
@@ -114,8 +110,8 @@ fn application(known: &Known) -> Field {
 /// How the telephones of `yunling dev` behave.
 fn digits() -> &'static str {
     t(
-        "演示网络按末两位应答：01 按 1 确认，10 占线，11 无人接听。",
-        "The demo network goes by the last two digits: 01 confirms, 10 is busy, 11 never answers.",
+        "模拟运营商按号码末两位应答：01 按 1 确认，10 占线，11 无人接听。",
+        "The simulated carrier responds by the last two digits: 01 confirms, 10 is busy, 11 does not answer.",
     )
 }
 

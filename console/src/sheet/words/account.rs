@@ -18,22 +18,22 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 &[
                 w("sid", "APPID", "APPID"),
                 w("name", "名称", "Name"),
-                w("notice_url", "通知结果回调", "Results of notices").how(URL),
-                w("cdr_url", "点击呼叫话单回调", "Call records of clicks").how(URL),
-                w("status_url", "点击呼叫状态回调", "States of clicks").how(URL),
-                w("recording_url", "录音就绪回调", "Recordings").how(URL),
+                w("notice_url", "通知结果回调地址", "Result callback URL").how(URL),
+                w("cdr_url", "话单回调地址", "CDR callback URL").how(URL),
+                w("status_url", "状态回调地址", "Status callback URL").how(URL),
+                w("recording_url", "录音回调地址", "Recording callback URL").how(URL),
                 w("inbound_url", "呼入路由地址", "Inbound routing URL").hint("呼入号码未设置去向时，由该地址决定。", "Routes calls to inbound numbers that have no destination.").how(URL),
-                w("agent_url", "坐席事件回调", "Agent events URL").hint("接收坐席的状态和通话事件。", "Receives agents' status and call events.").how(URL),
+                w("agent_url", "坐席事件回调地址", "Agent events URL").hint("接收坐席的状态和通话事件。", "Receives agents' status and call events.").how(URL),
                 w("record_agent_calls", "坐席通话录音", "Record agent calls").hint("适用于呼叫转移和不经队列的坐席通话，默认录音。", "For forwarded calls and agent calls outside queues. Default: yes."),
-                w("origins", "可以拨号的网页来源", "Web pages that may dial")
-                    .hint("带着浏览器令牌拨号的页面，例如 https://crm.example.com。", "Origins of pages that dial with browser tokens, such as https://crm.example.com.")
+                w("origins", "允许的网页来源", "Allowed origins")
+                    .hint("使用浏览器令牌拨号的网页来源，例如 https://crm.example.com。", "Origins of pages that dial with browser tokens, such as https://crm.example.com.")
                     .how(URL),
-                w("destinations", "可以呼叫的号码", "May call").hint("不选则为手机和固话。", "None chosen: mobiles and landlines."),
-                w("recording_keep_days", "录音保留天数", "Keep recordings, days").rare(),
-                w("recording_link_s", "录音链接有效秒数", "Recording links, seconds").rare(),
-                w("semantic_status", "失败时用相应的 HTTP 状态码", "HTTP status of failures").hint("默认与接口文档一致，总是 200。", "As usual: always 200, as published.").rare(),
-                w("answerime", "回调里同时带 answerime", "Also answerime").hint("兼容文档示例中的拼写。", "As misprinted in the published sample.").rare(),
-                w("webhook_secret", "签名密钥", "Signing secret").hint("不填则自动生成。以后用轮换来更换。", "Empty: one is made. Later it is rotated.").first(),
+                w("destinations", "允许呼叫的号码类型", "Allowed destinations").hint("默认为手机和固话。", "Default: mobile and landline numbers."),
+                w("recording_keep_days", "录音保留天数", "Recording retention (days)").rare(),
+                w("recording_link_s", "录音链接有效期（秒）", "Recording link expiry (seconds)").rare(),
+                w("semantic_status", "失败时返回 HTTP 错误状态码", "Use HTTP error status codes").hint("默认与接口文档一致，始终返回 200。", "Default: always 200, as in the interface specification.").rare(),
+                w("answerime", "回调中包含 answerime", "Include answerime in callbacks").hint("兼容文档示例中的拼写。", "For compatibility with the spelling in the specification's example.").rare(),
+                w("webhook_secret", "签名密钥", "Signing secret").hint("留空则自动生成，之后可轮换。", "Leave empty to generate one. You can rotate it later.").first(),
             ]
             }
         }
@@ -41,12 +41,12 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                     w("number", "号码", "Number"),
-                    w("applications", "可以使用它的应用", "Applications that may show it")
-                        .hint("不填则为全部应用。", "None: all of them.")
+                    w("applications", "可用的应用", "Allowed applications")
+                        .hint("默认为全部应用。", "Default: all applications.")
                         .how(How::Of("applications")),
-                    w("position", "顺序", "Place").hint(
-                        "从 0 开始；应用默认显示第一个。",
-                        "From 0: the first one is what an application shows by itself.",
+                    w("position", "优先级", "Priority").hint(
+                        "从 0 开始，数值最小的是应用的默认显示号码。",
+                        "Starts at 0. The lowest value is the application's default caller ID.",
                     ),
                     w("trunks", "线路", "Trunks")
                         .hint("按顺序尝试。", "Tried in this order.")
@@ -58,21 +58,21 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                     w("name", "标识", "Name"),
-                    w("title", "名称", "Title"),
+                    w("title", "名称", "Display name"),
                     w("numbers", "号码", "Numbers").how(How::Of("caller-ids")),
-                    w("rotate", "轮换使用", "In turns"),
-                    w("sticky", "同一被叫固定显示", "Always the same for a callee"),
-                    w("local_presence", "优先用被叫本地的号码", "One of the callee's area"),
-                    w("rest", "接听率过低时停用一段时间", "Rest when hardly anybody answers"),
+                    w("rotate", "轮换使用", "Rotate numbers"),
+                    w("sticky", "同一被叫固定显示", "Sticky caller ID"),
+                    w("local_presence", "优先使用被叫归属地号码", "Local presence"),
+                    w("rest", "接通率过低时暂停使用", "Pause on low answer rate"),
                 ]
             }
         }
         "RestDocument" => {
             const {
                 &[
-                    w("below_percent", "接听率低于（%）", "Below, percent"),
-                    w("over_calls", "最近的通数", "Of the last calls"),
-                    w("rest_min", "停用（分钟）", "Rest, minutes"),
+                    w("below_percent", "接通率阈值（%）", "Answer rate threshold (%)"),
+                    w("over_calls", "统计最近通话数", "Sample size (calls)"),
+                    w("rest_min", "暂停时长（分钟）", "Pause duration (minutes)"),
                 ]
             }
         }
@@ -82,11 +82,14 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     w("number", "号码", "Number"),
                     w("name", "名称", "Name"),
                     w("application", "应用", "Application")
-                        .hint("来电的回调和话单归它。", "Its callbacks tell of the calls.")
+                        .hint(
+                            "来电的回调和话单归属该应用。",
+                            "Receives the callbacks and call records of inbound calls.",
+                        )
                         .how(How::Of("applications")),
-                    w("to", "来电转到", "Calls go to").hint(
-                        "不设置则由应用的后台控制。",
-                        "Not set: the application's own program steers them.",
+                    w("to", "来电去向", "Destination").hint(
+                        "未设置时，由应用的呼入路由地址决定。",
+                        "If not set, the application's inbound routing URL decides.",
                     ),
                     w("caller_id_pool", "外呼号码池", "Caller ID pool")
                         .hint(
@@ -107,17 +110,20 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 &[
                     w("sid", "AccountSid", "AccountSid"),
                     w("name", "名称", "Name"),
-                    w("zone", "时区", "Zone").how(How::Like("Asia/Shanghai")),
+                    w("zone", "时区", "Time zone").how(How::Like("Asia/Shanghai")),
                     w("status", "状态", "Status"),
                     w("limits", "限额", "Limits"),
                     w("parent", "上级账号", "Parent account")
-                        .hint("它的所有者也管理这个账号。", "Its owners manage this account, too.")
+                        .hint(
+                            "上级账号的所有者也可管理本账号。",
+                            "Owners of the parent account can also manage this account.",
+                        )
                         .how(How::Of("accounts"))
                         .rare(),
-                    w("cdr_keep_days", "话单保留天数", "Call records are kept, days")
-                        .hint("不填则一直保留。", "Empty: for ever."),
+                    w("cdr_keep_days", "话单保留天数", "Call record retention (days)")
+                        .hint("留空则永久保留。", "Leave empty to keep them indefinitely."),
                     w("token", "AccountToken", "AccountToken")
-                        .hint("不填则自动生成。", "Empty: one is made.")
+                        .hint("留空则自动生成。", "Leave empty to generate one.")
                         .first(),
                 ]
             }
@@ -125,7 +131,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
         "UserDocument" => {
             const {
                 &[
-                    w("email", "邮箱", "E-mail"),
+                    w("email", "邮箱", "Email"),
                     w("name", "姓名", "Name"),
                     w("role", "角色", "Role").how(ROLES),
                     w("disabled", "已停用", "Disabled"),
@@ -137,19 +143,19 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                     w("name", "名称", "Name"),
-                    w("normalise", "统一响度", "Bring to the usual loudness"),
-                    w("sha256", "文件的 SHA-256", "SHA-256 of the file").rare(),
+                    w("normalise", "响度标准化", "Normalise loudness"),
+                    w("sha256", "文件的 SHA-256", "File SHA-256").rare(),
                 ]
             }
         }
         "LimitsDocument" => {
             const {
                 &[
-                    w("max_calls", "并发通话", "Calls at once"),
-                    w("max_cps", "每秒新呼叫", "New calls a second"),
-                    w("queue_max_len", "排队的呼叫", "Calls that wait for a line"),
-                    w("calls_per_callee_a_day", "每个被叫每天", "To one callee a day"),
-                    w("calls_per_callee_a_week", "每个被叫每周", "To one callee a week"),
+                    w("max_calls", "最大并发数", "Max concurrent calls"),
+                    w("max_cps", "每秒呼叫上限（CPS）", "CPS limit"),
+                    w("queue_max_len", "最大排队数", "Max queued calls"),
+                    w("calls_per_callee_a_day", "单个被叫每日上限", "Daily limit per callee"),
+                    w("calls_per_callee_a_week", "单个被叫每周上限", "Weekly limit per callee"),
                 ]
             }
         }

@@ -12,8 +12,9 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                     w("name", "标识", "Name"),
-                    w("title", "名称", "Title"),
-                    w("application", "语音文件属于", "Media library").how(How::Of("applications")),
+                    w("title", "名称", "Display name"),
+                    w("application", "语音文件所属应用", "Application for audio files")
+                        .how(How::Of("applications")),
                     w("start", "第一步", "First step").how(How::Steps),
                     w("steps", "步骤", "Steps"),
                 ]
@@ -24,11 +25,11 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 &[
                     w("play", "播放", "Play"),
                     w("menu", "按键菜单", "Menu"),
-                    w("collect", "收取数字", "Collect digits"),
+                    w("collect", "收号", "Collect digits"),
                     w("hours", "按工作时间分流", "Business hours"),
                     w("choose", "按条件分流", "Condition"),
                     w("ask", "HTTP 请求", "HTTP request"),
-                    w("queue", "排队等坐席", "Queue"),
+                    w("queue", "转人工队列", "Queue"),
                     w("transfer", "转接", "Transfer"),
                     w("voicemail", "留言", "Voicemail"),
                     w("hang_up", "挂断", "Hang up"),
@@ -40,13 +41,11 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                     SAY,
-                    w("keys", "按键", "Keys").hint(
-                        "0 到 9、* 或 #，各通向一步。",
-                        "0 to 9, * or #, each with its step.",
-                    ),
-                    w("wait_s", "等待按键秒数", "Wait for a key, seconds"),
-                    w("times", "播放遍数", "Attempts"),
-                    w("wrong_key", "按错时播放", "Invalid-key prompt"),
+                    w("keys", "按键", "Keys")
+                        .hint("为 0 到 9、* 或 # 指定下一步。", "Map 0 to 9, * or # to a step."),
+                    w("wait_s", "按键超时（秒）", "Input timeout (seconds)"),
+                    w("times", "尝试次数", "Attempts"),
+                    w("wrong_key", "按键错误提示音", "Invalid-key prompt"),
                     OTHERWISE,
                 ]
             }
@@ -55,12 +54,12 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                     SAY,
-                    w("keep_as", "保存为", "Variable").how(How::Like("customer")),
-                    w("min_digits", "最少位数", "Fewest digits"),
-                    w("max_digits", "最多位数", "Most digits"),
+                    w("keep_as", "变量名", "Variable").how(How::Like("customer")),
+                    w("min_digits", "最少位数", "Min digits"),
+                    w("max_digits", "最多位数", "Max digits"),
                     w("end_key", "结束键", "Finish key").how(How::Like("#")),
-                    w("wait_s", "每位等待秒数", "Wait for a digit, seconds"),
-                    w("times", "询问遍数", "Attempts"),
+                    w("wait_s", "位间超时（秒）", "Inter-digit timeout (seconds)"),
+                    w("times", "尝试次数", "Attempts"),
                     NEXT,
                     OTHERWISE,
                 ]
@@ -79,16 +78,14 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
         "ChooseStepDocument" => {
             const {
                 &[
-                    w("by", "依据", "By")
+                    w("by", "判断变量", "Variable")
                         .hint(
-                            "caller、called，或某一步保存的名字。",
-                            "caller, called, or what a step has kept.",
+                            "caller、called，或之前步骤保存的变量。",
+                            "caller, called, or a variable set by an earlier step.",
                         )
                         .how(How::Like("caller")),
-                    w("cases", "取值", "Values").hint(
-                        "以 * 结尾表示以此开头的全部。",
-                        "One that ends in * holds for all that begin so.",
-                    ),
+                    w("cases", "取值", "Values")
+                        .hint("以 * 结尾表示前缀匹配。", "A trailing * matches by prefix."),
                     OTHERWISE,
                 ]
             }
@@ -96,9 +93,9 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
         "AskStepDocument" => {
             const {
                 &[
-                    w("url", "地址", "Address").how(How::Like("https://")),
-                    w("wait_s", "等待回答秒数", "Timeout, seconds"),
-                    w("next", "它可以选的步骤", "Allowed next steps").how(How::Steps),
+                    w("url", "请求地址", "URL").how(How::Like("https://")),
+                    w("wait_s", "响应超时（秒）", "Timeout (seconds)"),
+                    w("next", "允许的下一步", "Allowed next steps").how(How::Steps),
                     OTHERWISE,
                 ]
             }
@@ -108,7 +105,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 &[
                     w("queue", "队列", "Queue").how(How::Of("queues")),
                     w("priority", "优先级", "Priority"),
-                    w("skills", "需要的技能", "Skills needed"),
+                    w("skills", "所需技能", "Required skills"),
                     OTHERWISE,
                 ]
             }
@@ -116,14 +113,14 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
         "TransferStepDocument" => {
             const {
                 &[
-                    w("to", "转到", "To"),
-                    w("ring_s", "振铃秒数", "Ring timeout, seconds"),
+                    w("to", "转到", "Destination"),
+                    w("ring_s", "振铃超时（秒）", "Ring timeout (seconds)"),
                     OTHERWISE,
                 ]
             }
         }
         "VoicemailStepDocument" => {
-            const { &[SAY, w("max_s", "最长秒数", "Longest, seconds"), NEXT] }
+            const { &[SAY, w("max_s", "最大时长（秒）", "Max duration (seconds)"), NEXT] }
         }
         "HangUpStepDocument" => const { &[SAY] },
         _ => &[],

@@ -53,7 +53,7 @@ fn step(draft: Draft, name: String, may: bool) -> AnyView {
         let own = name.get_value();
         let is_start = move || draft.document.read()["start"] == own;
         let start = move |_| draft.sheet.reshape(|flow| flow["start"] = json!(name.get_value()));
-        view! { <footer><button type="button" disabled=is_start on:click=start>{t("设为第一步", "Make first step")}</button>{delete}</footer> }
+        view! { <footer><button type="button" disabled=is_start on:click=start>{t("设为第一步", "Set as first step")}</button>{delete}</footer> }
     });
     view! {
         <header>{icon(words::sign(&kind))}<h2>{words::kind(&kind)}</h2></header>

@@ -32,7 +32,7 @@ pub fn view(kind: Kind, resource: Load<Resource>) -> AnyView {
                 let request = kind.at("PUT", &one.key, "").json(&document);
                 plan::ask(work, request, one.version, None, planned);
             };
-            let editor = editor(kind, draft, work, t("查看更改", "See the changes"), save);
+            let editor = editor(kind, draft, work, t("预览并保存", "Review and save"), save);
             view! { {editor}{plan::dialog(planned, resource)} }.into_any()
         })
     })

@@ -29,7 +29,7 @@ pub fn view(draft: Draft, scenario: RwSignal<Scenario>, path: RwSignal<Vec<Strin
             .value(&at)
             .hint(t("按账号时区，留空为当前时间。", "In the account's time zone. Default: now.")),
         text("caller", t("主叫号码", "Caller")).value(&caller),
-        text("called", t("被叫号码", "Called")).value(&called),
+        text("called", t("被叫号码", "Callee")).value(&called),
     ];
     let change = move |event| {
         let values = Values::around(&event);

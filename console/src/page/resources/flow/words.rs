@@ -73,7 +73,7 @@ pub fn cause(cause: &str) -> &str {
         "error" => t("请求失败", "Request fails"),
         "no_answer" => t("无人接听", "No answer"),
         "full" => t("队列已满", "Queue full"),
-        "late" => t("排队超时", "Wait too long"),
+        "late" => t("排队超时", "Queue timeout"),
         "nobody" => t("无人值班", "No agents"),
         "closed" => t("非工作时间", "Closed"),
         other => other,
