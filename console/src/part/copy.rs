@@ -33,12 +33,9 @@ pub fn copy(text: &str) -> AnyView {
         .into_any()
 }
 
-/// An identifier: shortened in its middle for the eye, whole for the hand.
+/// A shortened identifier, with a button that copies all of it.
 pub fn id(text: &str) -> AnyView {
-    let short = match (text.get(..6), text.get(text.len().saturating_sub(6)..)) {
-        (Some(head), Some(tail)) if text.len() > 16 => format!("{head}…{tail}"),
-        _ => text.to_owned(),
-    };
+    let short = yunling_console_pure::short_id(text);
     view! { <span class="id"><code title=text.to_owned()>{short}</code>{copy(text)}</span> }
         .into_any()
 }

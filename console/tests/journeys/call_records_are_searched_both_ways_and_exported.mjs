@@ -38,6 +38,8 @@ export default async ({ account, application, api, open, signIn, until, picture 
     return JSON.stringify(await called()) === JSON.stringify(shown.slice(50 * (number - 1), 50 * number));
   });
   await turned(1);
+  const ids = await page.locator('td[data-title="通话 ID"] code').allInnerTexts();
+  assert.equal(new Set(ids).size, 50, "shortened IDs differ");
   await picture(page, "call-records");
   await turned(2, "下一页");
   await turned(3, "下一页");
