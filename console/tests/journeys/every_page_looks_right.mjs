@@ -21,6 +21,15 @@ export default async ({ account, application, api, owner, operator, open, signIn
   await until("the calls are over", async () => (await api("/api/v1/cdrs")).cdrs.length === 6);
 
   const story = `/conversations/${click.conversationSid}`;
+  const details = await open();
+  await signIn(details);
+  await details.goto(story);
+  const fact = (name) => details.locator(`.summary dt:text-is("${name}") + dd`).innerText();
+  assert.match(await fact("主叫"), /13800100050$/);
+  assert.match(await fact("被叫"), /13800100051$/);
+  assert.match(await fact("显示号码"), /^(\+86|0)108000\d{4}/);
+  await details.context().close();
+
   const stories = [`/conversations/${requestid}`, story, `${story}?tab=sip`, `${story}?tab=callbacks`, "/me", "/flows/hotline"];
   const visits = VIEWS.flatMap((view) => [[view, owner, stories], [view, operator, []]]);
   for (const [view, who, others] of visits) {

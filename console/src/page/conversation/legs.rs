@@ -13,6 +13,15 @@ pub fn names(legs: &[TimelineLeg]) -> Vec<&'static str> {
     legs.iter().map(name).collect()
 }
 
+/// The caller IDs shown to the parties of a click-to-call, or to an agent's customer.
+pub fn caller_ids(kind: &str, legs: &[TimelineLeg]) -> Option<String> {
+    let dialled =
+        legs.iter().filter(|leg| kind == "click" || leg.role.as_deref() == Some("customer"));
+    let mut lines: Vec<&str> = dialled.filter_map(|leg| leg.line.as_deref()).collect();
+    lines.dedup();
+    (!lines.is_empty()).then(|| lines.join(", "))
+}
+
 fn name(leg: &TimelineLeg) -> &'static str {
     words::party(match leg.role.as_deref() {
         Some(role @ ("customer" | "supervisor")) => role,

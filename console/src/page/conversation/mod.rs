@@ -117,6 +117,7 @@ fn draw(whole: ConversationTimeline, told: RwSignal<Vec<ConversationTimelineEven
     let count = deliveries.len();
     let failed = deliveries.iter().any(|delivery| callbacks::is_failed(delivery));
     let (conversation_id, request_id) = (conversation.id.clone(), conversation.request_id.clone());
+    let caller_ids = legs::caller_ids(&conversation.kind, &legs);
     let legs = StoredValue::new(legs);
     let recordings = StoredValue::new(recordings);
     let deliveries = StoredValue::new(deliveries);
@@ -148,30 +149,36 @@ fn draw(whole: ConversationTimeline, told: RwSignal<Vec<ConversationTimelineEven
         }
         .into_any(),
     };
-    view! { {summary(conversation)}{tabs(views, show)} }.into_any()
+    view! { {summary(conversation, caller_ids)}{tabs(views, show)} }.into_any()
 }
 
-fn summary(about: TimelineHead) -> AnyView {
+fn summary(about: TimelineHead, caller_ids: Option<String>) -> AnyView {
     let state = state(&about.state, about.result.as_deref());
     let reason =
         about.reason.as_ref().map(|reason| view! { <span class="soft">{said(reason)}</span> });
+    let number = |number: Option<String>| {
+        let number = number.unwrap_or_else(|| "—".to_owned());
+        view! { <span class="num">{number}</span> }.into_any()
+    };
     let mut known = vec![
         (t("结果", "Result"), view! { <span class="stack">{state}{reason}</span> }.into_any()),
         (t("类型", "Type"), words::kind(&about.kind).into_any()),
-        (t("被叫", "Callee"), view! { <span class="num">{about.to}</span> }.into_any()),
-        (
-            if about.kind == "inbound" {
-                t("主叫", "Caller")
-            } else {
-                t("显示号码", "Caller ID")
-            },
-            view! { <span class="num">{about.from.unwrap_or_else(|| "—".to_owned())}</span> }
-                .into_any(),
-        ),
+    ];
+    // `from` is the caller where there is one, and otherwise the caller ID.
+    let has_caller = matches!(about.kind.as_str(), "click" | "inbound" | "agent");
+    if has_caller {
+        known.push((t("主叫", "Caller"), number(about.from.clone())));
+    }
+    known.push((t("被叫", "Callee"), number(Some(about.to))));
+    if about.kind != "inbound" {
+        let shown = if has_caller { caller_ids } else { about.from };
+        known.push((t("显示号码", "Caller ID"), number(shown)));
+    }
+    known.extend([
         (t("开始时间", "Start time"), time::when(&about.started_at)),
         (t("请求 ID", "Request ID"), id(&about.request_id)),
         (t("应用", "Application"), id(&about.application_sid)),
-    ];
+    ]);
     if let Some(text) = about.user_data.filter(|text| !text.is_empty()) {
         known.push((t("用户数据", "User data"), text.into_any()));
     }
