@@ -29,6 +29,7 @@ pub fn page() -> AnyView {
         {head(t("API 密钥", "API keys"), t("业务系统调用接口的凭证。", "Credentials for calling the API."), new.into_any())}
         {dialog(open, t("新建密钥", "New key"), move || mint(keys))}
         {listing(keys, |page| (page.api_keys, page.next_cursor), move || columns(keys), None, none)}
+        {super::credentials::card(None)}
         {section(t("账号令牌", "Account token"), token())}
     }
     .into_any()

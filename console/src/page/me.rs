@@ -12,7 +12,7 @@ use crate::api::types::{
 use crate::lang::t;
 use crate::part::{
     Load, Tone, Values, Work, badge, button, code, column, column_with, copy, facts, form, head,
-    load, nothing, secret, section, table, text, toast,
+    id, load, nothing, secret, section, table, text, toast,
 };
 use crate::{session, time, words};
 
@@ -20,11 +20,13 @@ pub fn page() -> AnyView {
     let Some(me) = session::me() else { return nothing() };
     let email = me.email.clone();
     let places = load(list_sessions);
-    let known = vec![
+    let sid = me.account.as_ref().map(|account| id(&account.sid));
+    let mut known = vec![
         (t("邮箱", "Email"), me.email.clone().into_any()),
         (t("角色", "Role"), words::role(me.role).into_any()),
         (t("账号", "Account"), me.account.map(|account| account.name).into_any()),
     ];
+    known.extend(sid.map(|sid| ("AccountSid", sid)));
     view! {
         {head(&me.name.unwrap_or(me.email), "", nothing())}
         <div class="panel">{facts(known)}</div>

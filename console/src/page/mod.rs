@@ -7,6 +7,7 @@ mod callbacks;
 mod calls;
 mod campaigns;
 mod conversation;
+mod credentials;
 mod desk;
 mod do_not_call;
 mod forgotten;

@@ -24,6 +24,7 @@ pub fn page() -> AnyView {
     view! {
         {head(t("概览", "Overview"), "", try_it)}
         {overview.show(draw)}
+        {super::credentials::card(None)}
     }
     .into_any()
 }

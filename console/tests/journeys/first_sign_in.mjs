@@ -1,7 +1,7 @@
 // Somebody opens the console for the first time, mistypes, signs in, comes back, signs out.
 import assert from "node:assert/strict";
 
-export default async ({ url, owner, open, signIn, picture }) => {
+export default async ({ url, owner, account, application, open, signIn, picture }) => {
   const page = await open({ refusals: [401] });
   let compressed = 0;
   page.on("response", async (answer) => {
@@ -26,6 +26,9 @@ export default async ({ url, owner, open, signIn, picture }) => {
   await page.getByRole("button", { name: "登录" }).click();
   await page.getByRole("heading", { name: "概览" }).waitFor();
 
+  const credentials = () => page.locator(".credentials code").allInnerTexts();
+  assert.deepEqual(await credentials(), [url, account]);
+
   // The session goes on without a word, and nothing of it can be read by a script.
   await page.reload();
   await page.getByRole("heading", { name: "概览" }).waitFor();
@@ -39,6 +42,10 @@ export default async ({ url, owner, open, signIn, picture }) => {
     times.push(await (await page.waitForFunction(() => document.querySelector(".figures, .empty, nav a") && performance.now())).jsonValue());
   }
   console.log(`the page is there after ${Math.round(Math.min(...times))} ms, with ${compressed} bytes of wasm`);
+
+  await page.goto(`/applications/${application}`);
+  await page.locator(".credentials").waitFor();
+  assert.deepEqual(await credentials(), [url, account, application]);
 
   await page.getByRole("button", { name: "退出" }).click();
   await page.getByRole("heading", { name: "登录云铃" }).waitFor();

@@ -221,6 +221,8 @@ pub fn one(path: &str, key: &str) -> Option<AnyView> {
                 });
             })
         });
+        let credentials =
+            (kind.path == "applications").then(|| super::credentials::card(Some(one.key.as_str())));
         let may = kind.may_give() && kind.may_change_one(&one);
         let detach = one.owner.strip_prefix("file:").filter(|_| may).map(|set| {
             let key = one.key.clone();
@@ -234,7 +236,7 @@ pub fn one(path: &str, key: &str) -> Option<AnyView> {
         });
         view! {
             {head(&title, "", view! { {extra::actions(kind.path, &one)}{delete} }.into_any())}
-            <p class="summary soft stack"><code>{one.key.clone()}</code>{copy(&one.key)}{owner(&one.owner)}{t("更新于 ", "Updated ")}{time::when(&one.updated_at)}</p>{detach}
+            <p class="summary soft stack"><code>{one.key.clone()}</code>{copy(&one.key)}{owner(&one.owner)}{t("更新于 ", "Updated ")}{time::when(&one.updated_at)}</p>{detach}{credentials}
         }
         .into_any()
     };
