@@ -7,8 +7,8 @@ use crate::api::operations::{list_audit, list_requests, list_system_audit};
 use crate::api::types::{AuditEntry, AuditPage, LoggedRequest};
 use crate::lang::t;
 use crate::part::{
-    Column, Tone, badge, choice, column, cursor, empty, filters, head, id, json, listing, load,
-    moment, nothing, text,
+    Column, Tone, badge, choice, column, column_with, cursor, dialog, empty, facts, filters, head,
+    id, json, listing, load, moment, nothing, section, text,
 };
 use crate::time;
 
@@ -78,6 +78,8 @@ pub fn requests() -> AnyView {
         let request = list_requests().with("limit", "50").with("cursor", &cursor());
         request.with_asked(OF_REQUESTS).with_instants(&["since", "until"])
     });
+    let (open, chosen) = (RwSignal::new(false), RwSignal::new(None::<LoggedRequest>));
+    let content = move || chosen.get().map_or_else(nothing, details);
     let methods = ["GET", "POST", "PUT", "PATCH", "DELETE"].map(|method| (method, method));
     let methods: Vec<(&str, &str)> =
         std::iter::once(("", t("全部", "All"))).chain(methods).collect();
@@ -103,39 +105,63 @@ pub fn requests() -> AnyView {
     view! {
         {head(t("请求日志", "Request log"), t("业务系统的接口调用记录。", "API requests from your systems."), nothing())}
         {filters(fields)}
-        {listing(found, |page| (page.requests, page.next_cursor), request_columns, None, none)}
+        {listing(found, |page| (page.requests, page.next_cursor), move || request_columns(open, chosen), None, none)}
+        {dialog(open, t("请求详情", "Request details"), content)}
     }
     .into_any()
 }
 
-fn request_columns() -> Vec<Column<LoggedRequest>> {
+fn request_columns(
+    open: RwSignal<bool>,
+    chosen: RwSignal<Option<LoggedRequest>>,
+) -> Vec<Column<LoggedRequest>> {
     vec![
         column(t("时间", "Time"), "num", |one: &LoggedRequest| time::when(&one.at)),
-        column(t("请求", "Request"), "wide", |one| {
-            view! { <code>{one.method.clone()}" "{one.path.clone()}</code> }.into_any()
+        column_with(t("请求", "Request"), "", move |one: &LoggedRequest| {
+            let (line, request) = (format!("{} {}", one.method, one.path), one.clone());
+            let show = move |_| {
+                chosen.set(Some(request.clone()));
+                open.set(true);
+            };
+            view! { <button type="button" class="quiet row" on:click=show><code class="clipped">{line}</code></button> }.into_any()
         }),
         column(t("响应", "Response"), "", answer),
         column(t("耗时", "Latency"), "num", |one| format!("{} ms", one.latency_ms).into_any()),
         column(t("来源", "Source"), "", |one| {
-            view! { <span class="two">{one.credential.clone()}<small class="num soft">{one.address.clone()}</small></span> }.into_any()
+            view! { <span class="two"><span class="clipped short">{one.credential.clone()}</span><small class="num soft">{one.address.clone()}</small></span> }.into_any()
         }),
         column(t("请求 ID", "Request ID"), "mono", |one| {
             let Some(request) = one.request_id.as_ref() else { return nothing() };
             view! { <a href=crate::address::href(&format!("/conversations/{request}"))>{id(request)}</a> }.into_any()
         }),
-        column(t("内容", "Body"), "wide", |one| {
-            let body = |title: &'static str, text: &Option<String>| {
-                let text = text.clone().filter(|text| !text.is_empty())?;
-                Some(view! { <h3>{title}</h3>{json(&serde_json::Value::String(text))} })
-            };
-            let asked = body(t("请求", "Request"), &one.request_body);
-            let told = body(t("响应", "Response"), &one.response_body);
-            if asked.is_none() && told.is_none() {
-                return nothing();
-            }
-            more(view! { {asked}{told} }.into_any())
-        }),
     ]
+}
+
+/// A logged request with its bodies.
+pub fn details(request: LoggedRequest) -> AnyView {
+    let known = vec![
+        (t("时间", "Time"), time::when(&request.at)),
+        (
+            t("方法和路径", "Method and path"),
+            view! { <code>{request.method}" "{request.path}</code> }.into_any(),
+        ),
+        (
+            t("响应", "Response"),
+            view! { <span class="num">{request.status}" "{request.code}</span> }.into_any(),
+        ),
+        (
+            t("耗时", "Latency"),
+            view! { <span class="num">{request.latency_ms}" ms"</span> }.into_any(),
+        ),
+        (t("凭证", "Credential"), request.credential.unwrap_or_default().into_any()),
+        (t("来源", "Source"), view! { <span class="num">{request.address}</span> }.into_any()),
+    ];
+    let body = |title, body: Option<String>| {
+        body.filter(|body| !body.is_empty())
+            .map(|body| section(title, json(&serde_json::Value::String(body))))
+    };
+    view! { {facts(known)}{body(t("请求", "Request"), request.request_body)}{body(t("响应", "Response"), request.response_body)} }
+            .into_any()
 }
 
 fn answer(one: &LoggedRequest) -> AnyView {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createServer } from "node:http";
 
-export default async ({ account, application, api, open, signIn, picture }) => {
+export default async ({ account, application, api, open, signIn, until, picture }) => {
   let isMended = false;
   const taken = [];
   const customer = createServer((request, answer) => {
@@ -39,4 +39,13 @@ export default async ({ account, application, api, open, signIn, picture }) => {
   assert.equal(taken.length, 1);
   assert.equal(JSON.parse(taken[0].body).requestid, requestid);
   customer.close();
+
+  // The request log fits the page despite the long path, and a click on the row opens the details.
+  await until("the request is logged", async () => (await api(`/api/v1/requests?requestId=${requestid}`)).requests.length);
+  await page.goto(`/requests?requestId=${requestid}`);
+  await page.locator("tbody tr").first().click({ position: { x: 8, y: 8 } });
+  const details = page.getByRole("dialog", { name: "请求详情" });
+  await details.getByText(`/Accounts/${account}/VoiceNotices`).waitFor();
+  await details.getByText(requestid).first().waitFor();
+  assert.equal(await page.locator(".table").evaluate((table) => table.scrollWidth - table.clientWidth), 0);
 };

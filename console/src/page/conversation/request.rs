@@ -1,12 +1,10 @@
 //! The API request that caused a conversation, as the request log has it.
 
 use leptos::prelude::*;
-use serde_json::Value;
 
 use crate::api::operations::list_requests;
 use crate::lang::t;
-use crate::part::{empty, facts, json, load, nothing, section};
-use crate::time;
+use crate::part::{empty, load, nothing};
 
 pub fn view(request_id: &str) -> AnyView {
     let asked = request_id.to_owned();
@@ -19,18 +17,6 @@ pub fn view(request_id: &str) -> AnyView {
                 nothing(),
             );
         };
-        let known = vec![
-            (t("时间", "Time"), time::when(&request.at)),
-            (t("方法和路径", "Method and path"), view! { <code>{request.method}" "{request.path}</code> }.into_any()),
-            (t("响应", "Response"), view! { <span class="num">{request.status}" "{request.code}</span> }.into_any()),
-            (t("耗时", "Latency"), view! { <span class="num">{request.latency_ms}" ms"</span> }.into_any()),
-            (t("凭证", "Credential"), request.credential.unwrap_or_default().into_any()),
-            (t("来源", "Source"), view! { <span class="num">{request.address}</span> }.into_any()),
-        ];
-        let body = |title, body: Option<String>| {
-            body.filter(|body| !body.is_empty()).map(|body| section(title, json(&Value::String(body))))
-        };
-        view! { {facts(known)}{body(t("请求", "Request"), request.request_body)}{body(t("响应", "Response"), request.response_body)} }
-            .into_any()
+        crate::page::audit::details(request)
     })
 }
