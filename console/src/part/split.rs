@@ -16,15 +16,20 @@ pub struct Slice {
 pub fn split(slices: Vec<Slice>) -> AnyView {
     let sum: u32 = slices.iter().map(|slice| slice.count).sum();
     let mut from = 0.0;
-    let there: Vec<&Slice> = slices.iter().filter(|slice| slice.count > 0).collect();
-    let strip = there.iter().map(|slice| {
+    // Empty slices count too, so that a slice keeps its colour while the numbers change.
+    let shaded = slices.iter().enumerate().map(|(index, slice)| {
+        let shade = slices[..index].iter().filter(|other| other.tone == slice.tone).count();
+        (slice, format!("{} shade-{shade}", class(slice.tone)))
+    });
+    let there: Vec<(&Slice, String)> = shaded.filter(|(slice, _)| slice.count > 0).collect();
+    let strip = there.iter().map(|(slice, colour)| {
         let (x, width) = (from, f64::from(slice.count) / f64::from(sum.max(1)) * 100.0);
         from += width;
-        view! { <rect class=class(slice.tone) x=x width=width height="1"/> }.into_any()
+        view! { <rect class=colour.clone() x=x width=width height="1"/> }.into_any()
     });
     let strip = strip.collect_view();
-    let parts = there.iter().map(|slice| {
-        view! { <li class=class(slice.tone)><i></i>{slice.word}<strong class="num">{slice.count}</strong></li> }.into_any()
+    let parts = there.iter().map(|(slice, colour)| {
+        view! { <li class=colour.clone()><i></i>{slice.word}<strong class="num">{slice.count}</strong></li> }.into_any()
     });
     view! {
         <figure class="split">

@@ -67,6 +67,9 @@ export default async ({ open, signIn, until, picture }) => {
   await page.getByRole("button", { name: "开始呼叫" }).click();
   await page.locator(".summary").getByText("已完成").waitFor({ timeout: 60_000 });
   await page.getByText("每小时通话").waitFor();
+  const colours = await page.locator(".split li i").evaluateAll((keys) => keys.map((key) => getComputedStyle(key).backgroundColor));
+  assert.ok(colours.length > 2);
+  assert.equal(new Set(colours).size, colours.length, "each result has its own colour");
   await picture(page, "campaign-report");
   const report = page.waitForEvent("download");
   await page.getByRole("button", { name: "下载 CSV" }).click();
