@@ -32,6 +32,11 @@ export default async ({ open, signIn, until, picture }) => {
     await page.getByRole("button", { name: "上传" }).click();
     await preview.waitFor({ state: "detached" });
   };
+  const start = async (count) => {
+    await page.getByRole("button", { name: "开始呼叫" }).click();
+    await page.getByRole("dialog").getByText(`号码总数：${count}`).waitFor();
+    await page.getByRole("dialog").getByRole("button", { name: "开始呼叫" }).click();
+  };
 
   await choose("1".repeat(16 * 1024 * 1024 + 1));
   await page.getByText("文件超过 16 MiB").waitFor();
@@ -64,7 +69,7 @@ export default async ({ open, signIn, until, picture }) => {
 
   await page.getByText("前 200 个号码").waitFor();
   await picture(page, "campaign-draft");
-  await page.getByRole("button", { name: "开始呼叫" }).click();
+  await start(4);
   await page.locator(".summary").getByText("已完成").waitFor({ timeout: 60_000 });
   await page.getByText("每小时通话").waitFor();
   const colours = await page.locator(".split li i").evaluateAll((keys) => keys.map((key) => getComputedStyle(key).backgroundColor));
@@ -96,7 +101,7 @@ export default async ({ open, signIn, until, picture }) => {
   const rows = Array.from({ length: 3000 }, (_, n) => `138${String(n).padStart(6, "0")}13,1`);
   await upload(["number,amount", ...rows].join("\n"));
   await page.getByText("3000 个号码").waitFor();
-  await page.getByRole("button", { name: "开始呼叫" }).click();
+  await start(3000);
   await page.getByRole("button", { name: "取消任务" }).click();
   const before = await summary.innerText();
   await until("the counts change", async () => (await summary.innerText()) !== before);

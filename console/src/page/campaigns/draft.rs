@@ -7,7 +7,7 @@ use super::{SCOPE, list, plan};
 use crate::api::operations::start_campaign;
 use crate::api::types::{Campaign, CampaignContent};
 use crate::lang::t;
-use crate::part::{Load, button, column, section, table, toast};
+use crate::part::{Load, Work, column, dialog, form, icon, section, table, toast};
 use crate::session;
 use crate::sheet::content_word;
 
@@ -19,15 +19,7 @@ pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
         listed.track();
         has_list.get().then(|| {
             let id = planned.clone();
-            let start = session::may(SCOPE).then(|| {
-                let id = id.clone();
-                view! { <div class="begin">{button("try", t("开始呼叫", "Start campaign"), move |work| {
-                    work.run(start_campaign(&id).send(), move |now| {
-                        toast(t("任务已开始", "Campaign started"));
-                        campaign.put(now);
-                    });
-                })}</div> }
-            });
+            let start = session::may(SCOPE).then(|| start_button(id.clone(), campaign));
             view! { {section(t("2. 预检", "2. Dry run"), plan::view(id))}{start} }
         })
     };
@@ -35,6 +27,32 @@ pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
         {section(t("播报内容", "Message"), contents(campaign))}
         {section(t("1. 号码表", "1. Contact list"), list::view(id, campaign, listed))}
         {plan_and_start}
+    }
+    .into_any()
+}
+
+/// Starts the campaign after a confirmation that shows the size of its list.
+fn start_button(id: String, campaign: Load<Campaign>) -> AnyView {
+    let open = RwSignal::new(false);
+    let title = t("开始呼叫", "Start campaign");
+    let content = move || {
+        let (work, id) = (Work::new(), id.clone());
+        let total = campaign.get_untracked().map_or(0, |one| one.progress.total);
+        let what = format!(
+            "{}{total}",
+            t("确认开始外呼？号码总数：", "Start calling? Numbers in the contact list: ")
+        );
+        form(work, view! { <p>{what}</p> }.into_any(), title, move |_| {
+            work.run(start_campaign(&id).send(), move |now| {
+                open.set(false);
+                toast(t("任务已开始", "Campaign started"));
+                campaign.put(now);
+            });
+        })
+    };
+    view! {
+        <div class="begin"><button type="button" on:click=move |_| open.set(true)>{icon("try")}{title}</button></div>
+        {dialog(open, title, content)}
     }
     .into_any()
 }
