@@ -1,7 +1,7 @@
 // An agent is made as a form, changed, and shown the change before it is made; its file says the same.
 import assert from "node:assert/strict";
 
-export default async ({ open, signIn, picture }) => {
+export default async ({ application, open, signIn, until, picture }) => {
   const page = await open();
   await signIn(page);
   await page.getByRole("link", { name: "坐席", exact: true }).click();
@@ -47,4 +47,15 @@ export default async ({ open, signIn, picture }) => {
   await page.getByRole("button", { name: "新建" }).click();
   await page.getByRole("heading", { name: "李蕾" }).waitFor();
   assert.match(page.url(), /\/agents\/2002$/);
+
+  // Rotating the signing secret needs a confirmation and updates the fingerprint.
+  await page.goto(`/applications/${application}`);
+  const rotate = page.getByRole("button", { name: "轮换密钥" });
+  await rotate.waitFor();
+  const fingerprints = async () => (await page.locator(".panel .soft > code").allInnerTexts()).join();
+  const before = await fingerprints();
+  await rotate.click();
+  await page.getByRole("dialog").getByRole("button", { name: "轮换密钥" }).click();
+  await page.locator(".code", { hasText: "whsec_" }).waitFor();
+  await until("the fingerprint changes", async () => (await fingerprints()) !== before);
 };

@@ -9,7 +9,7 @@ use crate::address;
 use crate::api::operations::{get_policy, retire_webhook_secret, rotate_webhook_secret};
 use crate::lang::t;
 use crate::page::keys::once;
-use crate::part::{button, confirm, link, nothing, section, toast};
+use crate::part::{button, confirm, link, load, nothing, section, toast};
 use crate::session;
 
 /// Ways on from a resource.
@@ -47,14 +47,29 @@ pub fn secrets(kind: Kind, key: &str, secrets: &Map<String, Value>) -> AnyView {
     if kind.path != "applications" {
         return nothing();
     }
-    let prints = secrets.iter().map(|(name, mark)| {
-        let print = mark["fingerprint"].as_str().unwrap_or_default().to_owned();
-        view! { <p><code>{name.clone()}</code>" "<span class="soft">{t("指纹 ", "fingerprint ")}<code>{print}</code></span></p> }.into_any()
-    });
+    // Loaded separately: reloading the whole resource would hide the new secret.
+    let (wanted, initial) = (key.to_owned(), secrets.clone());
+    let current = load(move || kind.at::<Resource>("GET", &wanted, ""));
+    let prints = move || {
+        let secrets = current.get().map_or_else(|| initial.clone(), |one| one.secrets);
+        let lines = secrets.into_iter().map(|(name, mark)| {
+            let print = mark["fingerprint"].as_str().unwrap_or_default().to_owned();
+            view! { <p><code>{name}</code>" "<span class="soft">{t("指纹 ", "fingerprint ")}<code>{print}</code></span></p> }.into_any()
+        });
+        lines.collect::<Vec<AnyView>>()
+    };
     let fresh = RwSignal::new(None::<String>);
     let (rotated, retired) = (key.to_owned(), key.to_owned());
-    let rotate = button("again", t("轮换", "Rotate"), move |work| {
-        work.run(rotate_webhook_secret(&rotated).send(), move |made| fresh.set(Some(made.secret)));
+    let what = t(
+        "将生成新密钥。停用旧密钥前，回调会同时使用新旧密钥签名。",
+        "This generates a new secret. Callbacks are signed with both until you retire the old one.",
+    );
+    let rotate = confirm(t("轮换密钥", "Rotate secret"), what, move |work, open| {
+        work.run(rotate_webhook_secret(&rotated).send(), move |made| {
+            open.set(false);
+            fresh.set(Some(made.secret));
+            current.again();
+        });
     });
     let what = t(
         "请先确认业务系统已改用新密钥。",
@@ -63,12 +78,13 @@ pub fn secrets(kind: Kind, key: &str, secrets: &Map<String, Value>) -> AnyView {
     let retire = confirm(t("停用旧密钥", "Retire old secret"), what, move |work, open| {
         work.run(retire_webhook_secret(&retired).send(), move |()| {
             open.set(false);
+            current.again();
             toast(t("旧密钥已停用", "Old secret retired"));
         });
     });
     let buttons = kind.may_change().then(|| view! { <p class="stack">{rotate}{retire}</p> });
     let content = view! {
-        <div class="panel">{prints.collect_view()}
+        <div class="panel">{prints}
         <p class="soft">{t("用于回调签名。轮换后新旧密钥同时有效，直到停用旧密钥。", "Signs callbacks. After a rotation, both secrets are valid until you retire the old one.")}</p>
         {move || fresh.get().map(|secret| once(&secret))}{buttons}</div>
     };
