@@ -5,8 +5,15 @@ import { readFileSync } from "node:fs";
 
 const LIST = "number,amount\n13800100001,12.50\n13800100010,3\n13800100013,4\nno number,5\n";
 
+/** One second of a tone as a WAV file: 8 kHz, mono, 16 bits. */
+const tone = () => {
+  const header = Buffer.from("52494646a43e000057415645666d74201000000001000100401f0000803e00000200100064617461803e0000", "hex");
+  const samples = Int16Array.from({ length: 8000 }, (_, n) => 8000 * Math.sin(n / 3));
+  return Buffer.concat([header, Buffer.from(samples.buffer)]);
+};
+
 export default async ({ open, signIn, until, picture }) => {
-  const page = await open();
+  const page = await open({ refusals: [409] });
   await signIn(page);
   await page.getByRole("link", { name: "外呼任务" }).first().click();
   await page.getByRole("link", { name: "新建任务" }).first().click();
@@ -110,4 +117,21 @@ export default async ({ open, signIn, until, picture }) => {
   await another();
   await page.getByRole("button", { name: "放弃草稿" }).click();
   await stop("放弃草稿");
+
+  // An audio file is replaced only on request.
+  await page.goto("/media");
+  const dialog = page.getByRole("dialog");
+  const save = () => dialog.getByRole("button", { name: "保存" }).click();
+  const addTone = async () => {
+    await page.getByRole("button", { name: "添加" }).click();
+    await dialog.locator("[name=file]").setInputFiles({ name: "tone.wav", mimeType: "audio/wav", buffer: tone() });
+    await save();
+  };
+  await addTone();
+  await dialog.waitFor({ state: "hidden" });
+  await addTone();
+  await dialog.getByText("同名语音文件已存在").waitFor();
+  await dialog.getByLabel("替换同名文件").check();
+  await save();
+  await dialog.waitFor({ state: "hidden" });
 };

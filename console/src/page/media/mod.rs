@@ -8,6 +8,7 @@ use leptos::prelude::*;
 use wasm_bindgen::JsValue;
 
 use crate::address::asked;
+use crate::api::Failure;
 use crate::api::operations::{
     delete_media, download_media, list_applications, list_media, preview_media, upload_media,
 };
@@ -125,6 +126,12 @@ fn columns(may: bool, found: Load<MediaPage>) -> Vec<Column<Media>> {
 
 fn upload(application: Signal<String>, open: RwSignal<bool>, found: Load<MediaPage>) -> AnyView {
     let (work, recorded) = (Work::new(), RwSignal::new(None::<Vec<u8>>));
+    let is_taken = RwSignal::new(false);
+    let replace = move || {
+        is_taken
+            .get()
+            .then(|| check("replace", t("替换同名文件", "Replace the existing file")).view(None))
+    };
     let chosen = move || {
         recorded.get().is_none().then(|| {
             file("file", t("文件", "File"))
@@ -140,6 +147,7 @@ fn upload(application: Signal<String>, open: RwSignal<bool>, found: Load<MediaPa
         {recorder::recorder(recorded)}
         {text("name", t("名称", "Name")).hint(t("在 contents 中引用的名称，默认为文件名。", "The name used in contents. Default: the file name.")).example("prompt1.wav").view(Some(work))}
         {check("normalise", t("响度标准化", "Normalise loudness")).value("true").view(Some(work))}
+        {replace}
     };
     form(work, fields.into_any(), t("保存", "Save"), move |values: Values| {
         let file = values.file("file");
@@ -157,11 +165,33 @@ fn upload(application: Signal<String>, open: RwSignal<bool>, found: Load<MediaPa
         let normalise = if values.ticked("normalise") { "" } else { "false" };
         let request =
             upload_media(&application.get_untracked(), &name).with("normalise", normalise);
-        work.run(request.body(&body, "application/octet-stream").send(), move |_| {
+        let request =
+            if values.ticked("replace") { request } else { request.header("If-None-Match", "*") };
+        let request = request.body(&body, "application/octet-stream");
+        let sent = async move {
+            match request.send().await {
+                Err(failure) if failure.is("media_exists") => {
+                    let _ = is_taken.try_set(true);
+                    Err(name_taken())
+                }
+                other => other,
+            }
+        };
+        work.run(sent, move |_| {
             open.set(false);
             found.again();
         });
     })
+}
+
+fn name_taken() -> Failure {
+    Failure::told(
+        t("同名语音文件已存在", "An audio file with this name already exists"),
+        t(
+            "请更换名称，或勾选“替换同名文件”。",
+            "Enter another name, or select Replace the existing file.",
+        ),
+    )
 }
 
 /// What the owner of a recording should know, in a word.
