@@ -1,5 +1,7 @@
 // An operator looks whether the carrier is there, takes it out of use and back, makes an account for a
 // customer, and lends it a number.
+import assert from "node:assert/strict";
+
 export default async ({ operator, open, signIn, picture }) => {
   const page = await open();
   await signIn(page, operator);
@@ -19,6 +21,7 @@ export default async ({ operator, open, signIn, picture }) => {
   await picture(page, "operator-account-made");
   await page.getByRole("link", { name: "继续" }).click();
   await page.getByRole("heading", { name: "新客户" }).waitFor();
+  const accountPage = page.url();
   await page.getByRole("button", { name: "进入" }).click();
   await page.locator(".elsewhere").getByText("新客户").waitFor();
 
@@ -31,4 +34,18 @@ export default async ({ operator, open, signIn, picture }) => {
   await page.getByRole("button", { name: "新建" }).click();
   await page.getByRole("heading", { name: "01080001005" }).waitFor();
   await picture(page, "operator-number-lent");
+
+  // Deleting the account requires its name, and switches the operator out of it.
+  await page.goto(accountPage);
+  await page.getByRole("button", { name: "删除账号" }).click();
+  const dialog = page.getByRole("dialog");
+  const confirm = dialog.getByRole("button", { name: "删除账号" });
+  await dialog.getByText("新客户").waitFor();
+  await dialog.getByLabel("输入账号名称以确认").fill("新");
+  assert.ok(await confirm.isDisabled());
+  await dialog.getByLabel("输入账号名称以确认").fill("新客户");
+  await confirm.click();
+  await page.locator(".elsewhere").waitFor({ state: "detached" });
+  await page.locator("a.row").first().waitFor();
+  assert.equal(await page.getByRole("row", { name: "新客户" }).count(), 0);
 };

@@ -1,6 +1,7 @@
 //! Configuration: every kind of resource as a list, as a form and as YAML. What differs between kinds is
 //! in kinds.rs, and in the API's description.
 
+mod delete_account;
 mod extra;
 mod flow;
 mod form;
@@ -213,6 +214,9 @@ pub fn one(path: &str, key: &str) -> Option<AnyView> {
         let title = title.filter(|title| !title.is_empty()).unwrap_or(&one.key).to_owned();
         let gone = one.key.clone();
         let delete = kind.may_make().then(|| {
+            if matches!(kind.path, "accounts" | "sub-accounts") {
+                return delete_account::view(kind, &one.key, &title);
+            }
             let what = t("将删除该项及其包含的全部内容。仍被引用时无法删除。", "This deletes the item and everything it contains. An item that is still in use cannot be deleted.");
             confirm(t("删除", "Delete"), what, move |work, open| {
                 work.run(kind.at::<()>("DELETE", &gone, "").send(), move |()| {
