@@ -78,6 +78,18 @@ fn entries() -> Vec<(&'static str, Vec<Entry>)> {
             ],
         ),
         (
+            t("平台", "Platform"),
+            vec![
+                entry("/accounts", "account", t("账号管理", "Accounts"), OPERATOR),
+                entry("/defaults", "settings", t("默认限额", "Default limits"), OPERATOR),
+                entry("/trunks", "trunk", t("线路", "Trunks"), OPERATOR),
+                entry("/routes", "flow", t("路由", "Routes"), OPERATOR),
+                entry("/jobs", "job", t("后台任务", "Jobs"), OPERATOR),
+                entry("/system", "node", t("系统", "System"), OPERATOR),
+                entry("/platform-audit", "audit", t("平台审计", "Platform audit"), OPERATOR),
+            ],
+        ),
+        (
             t("通话", "Calls"),
             vec![
                 entry("/live", "live", t("实时通话", "Live calls"), "calls:read"),
@@ -138,18 +150,6 @@ fn entries() -> Vec<(&'static str, Vec<Entry>)> {
                 entry("/usage", "usage", t("用量", "Usage"), "calls:read"),
                 entry("/limits", "settings", t("限额", "Limits"), "settings:read"),
                 entry("/audit", "audit", t("审计日志", "Audit log"), "audit:read"),
-            ],
-        ),
-        (
-            t("平台", "Platform"),
-            vec![
-                entry("/accounts", "account", t("账号管理", "Accounts"), OPERATOR),
-                entry("/defaults", "settings", t("默认限额", "Default limits"), OPERATOR),
-                entry("/trunks", "trunk", t("线路", "Trunks"), OPERATOR),
-                entry("/routes", "flow", t("路由", "Routes"), OPERATOR),
-                entry("/jobs", "job", t("后台任务", "Jobs"), OPERATOR),
-                entry("/system", "node", t("系统", "System"), OPERATOR),
-                entry("/platform-audit", "audit", t("平台审计", "Platform audit"), OPERATOR),
             ],
         ),
     ]

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 
 export default async ({ operator, open, signIn, picture }) => {
-  const page = await open();
+  const page = await open({ width: 1366, height: 800 });
   await signIn(page, operator);
   await page.getByRole("link", { name: "线路", exact: true }).click();
   const trunk = page.getByRole("row").filter({ hasText: "carrier-a" });
@@ -24,6 +24,11 @@ export default async ({ operator, open, signIn, picture }) => {
   const accountPage = page.url();
   await page.getByRole("button", { name: "进入" }).click();
   await page.locator(".elsewhere").getByText("新客户").waitFor();
+
+  // Inside an account the navigation is at its longest. It fits, with the operator's pages first.
+  const nav = page.getByRole("navigation", { name: "主导航" });
+  assert.equal(await nav.getByRole("heading").first().innerText(), "平台");
+  assert.ok(await nav.evaluate((list) => list.scrollHeight <= list.clientHeight), "the navigation needs no scrolling");
 
   await page.getByRole("link", { name: "显示号码", exact: true }).click();
   await page.getByRole("link", { name: "新建" }).first().click();
