@@ -27,9 +27,12 @@ database:
   copy_before_migration: true
 
 http:
-  # Required. The published surface, the admin API (/api/v1), /docs, /healthz and /metrics. No TLS
-  # here: put a reverse proxy in front of what the Internet sees (see nginx.conf beside this file).
+  # Required. The published surface, the admin API (/api/v1), /docs, /healthz and /metrics.
+  # For access from other machines, set `tls` or use a reverse proxy (see nginx.conf).
   listen: "127.0.0.1:8080"
+  # Serve HTTPS and WSS on `listen`. PEM files, read at startup. Also set public_url, and set
+  # metrics_listen to keep /metrics private. Default: plain HTTP.
+  # tls: { certificate: ./fullchain.pem, key: ./privkey.pem }
   # How others reach this server; the base of links that go out. Default: http:// and `listen`.
   # It may end in a path, such as https://example.com/voice.
   public_url: "https://voice.example.com"

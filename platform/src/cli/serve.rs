@@ -52,8 +52,10 @@ impl Serve {
 
 async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
     let stop = stop_signal()?;
+    let tls = settings.http.tls.as_ref().map(http::load_tls).transpose()?;
     // Bound before anything is dialled: a port that is in use is the likeliest trouble.
     let listener = bind("http.listen", settings.http.listen, roles).await?;
+    let listener = listener.map(|listener| listener.with_tls(tls));
     let metrics_listener = match settings.http.metrics_listen.as_deref() {
         Some(address) => bind("http.metrics_listen", *address, roles).await?,
         None => None,

@@ -67,6 +67,7 @@ impl Handshake {
             }
             (Some(_), _) => app.settings().public_url().replacen("http", "ws", 1),
             (None, Some("https" | "wss")) => format!("wss://{host}"),
+            (None, _) if app.settings().http.tls.is_some() => format!("wss://{host}"),
             (None, _) => format!("ws://{host}"),
         };
         Self { origin: origin.to_owned(), is_own_origin, base_url }

@@ -50,6 +50,20 @@ pub(super) fn look(settings: &Settings, report: &mut Report) {
     }
 }
 
+/// Checks the files of `http.tls` as a start would, then the certificate's expiry.
+pub(super) fn look_https(settings: &Settings, report: &mut Report) {
+    let Some(files) = &settings.http.tls else { return };
+    let name = "certificate http.tls";
+    if let Err(error) = crate::http::load_tls(files) {
+        let advice =
+            both!("修正 http.tls，否则节点无法启动", "fix http.tls, or the node will not start");
+        report.fail(name, both!("{error:#}", "{error:#}"), advice);
+        return;
+    }
+    let pem = fs::read_to_string(&files.certificate).unwrap_or_default();
+    look_at(name, &first_of_pem(&pem).unwrap_or_default(), Whose::Ours, report);
+}
+
 /// Looks at a certificate in DER.
 pub(super) fn look_at(name: impl Into<String>, der: &[u8], whose: Whose, report: &mut Report) {
     match Validity::of(der) {

@@ -43,6 +43,7 @@ pub(crate) async fn examine(config: &Path) -> Report {
     files::look(&settings, &trunks, &mut report);
     addresses::look(&settings, &trunks, &mut report).await;
     certificates::look(&settings, &mut report);
+    certificates::look_https(&settings, &mut report);
     trunks::look(&settings, &trunks, &mut report).await;
     let urls = configured.as_ref().map(configuration::Configured::urls).unwrap_or_default();
     let dates = callbacks::look(&settings, &urls, &mut report).await;

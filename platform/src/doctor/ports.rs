@@ -1,12 +1,12 @@
 //! The sockets of SIP and of media.
 
 use std::io;
-use std::net::{IpAddr, SocketAddr, TcpListener, UdpSocket};
+use std::net::{TcpListener, UdpSocket};
 use std::sync::Arc;
 use std::time::Duration;
 
 use yunling_app::config::directory::Trunk;
-use yunling_app::config::settings::Settings;
+use yunling_app::config::settings::{Http, Settings};
 
 use super::report::{Report, both};
 
@@ -24,7 +24,7 @@ pub(super) enum Running {
 }
 
 pub(super) async fn look_sip(settings: &Settings, report: &mut Report) -> Running {
-    let health = health(settings.http.listen).await;
+    let health = health(&settings.http).await;
     let running = if health.is_some() { Running::Yes } else { Running::No };
     match health {
         Some(200) => report
@@ -78,14 +78,12 @@ pub(super) async fn look_sip(settings: &Settings, report: &mut Report) -> Runnin
 }
 
 /// What the node's own health says; none where nobody answers there.
-async fn health(listen: SocketAddr) -> Option<u16> {
-    let ip = match listen.ip() {
-        ip if !ip.is_unspecified() => ip,
-        IpAddr::V4(_) => IpAddr::from([127, 0, 0, 1]),
-        IpAddr::V6(_) => IpAddr::from([0, 0, 0, 0, 0, 0, 0, 1]),
-    };
-    let client = reqwest::Client::builder().no_proxy().timeout(HEALTH_WITHIN).build().ok()?;
-    let url = format!("http://{}/healthz", SocketAddr::new(ip, listen.port()));
+async fn health(http: &Http) -> Option<u16> {
+    // The certificate names the public host, not this address. The request carries no secret.
+    let client =
+        reqwest::Client::builder().no_proxy().tls_danger_accept_invalid_certs(http.tls.is_some());
+    let client = client.timeout(HEALTH_WITHIN).build().ok()?;
+    let url = format!("{}://{}/healthz", http.scheme(), http.local_address());
     Some(client.get(url).send().await.ok()?.status().as_u16())
 }
 

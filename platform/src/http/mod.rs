@@ -10,6 +10,7 @@ mod guard;
 mod health;
 mod observation;
 mod prefix;
+mod tls;
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -21,10 +22,12 @@ use poem::endpoint::BoxEndpoint;
 use poem::listener::{Acceptor as _, Listener as _, TcpAcceptor, TcpListener};
 use poem::web::Data;
 use poem::{EndpointExt as _, Response, Route, get, handler};
+use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
 
 use self::acceptor::{Limited, MOST_CONNECTIONS};
+use self::tls::MaybeTls;
 use crate::api::{self, OperatorToken};
 use crate::clock::SystemRandom;
 use crate::node::Node;
@@ -33,6 +36,7 @@ pub(crate) use self::client_address::client_address;
 pub(crate) use self::coding::takes;
 pub(crate) use self::departure::Departure;
 pub(crate) use self::guard::RequestId;
+pub(crate) use self::tls::load_tls;
 
 /// How long requests that are being answered may take once the server stops.
 const LAST_ANSWERS: Duration = Duration::from_secs(5);
@@ -43,6 +47,7 @@ const IDLE: Duration = Duration::from_secs(60);
 pub(crate) struct Listener {
     acceptor: TcpAcceptor,
     address: SocketAddr,
+    tls: Option<TlsAcceptor>,
 }
 
 /// A server that answers.
@@ -67,10 +72,15 @@ pub(crate) async fn bind_for(key: &str, address: SocketAddr) -> anyhow::Result<L
         anyhow::Error::new(error).context(format!("{key} {address} {problem}"))
     })?;
     let bound = acceptor.local_addr().into_iter().find_map(|local| local.as_socket_addr().copied());
-    Ok(Listener { acceptor, address: bound.unwrap_or(address) })
+    Ok(Listener { acceptor, address: bound.unwrap_or(address), tls: None })
 }
 
 impl Listener {
+    /// Serves HTTPS if `tls` is given.
+    pub(crate) fn with_tls(self, tls: Option<TlsAcceptor>) -> Self {
+        Self { tls, ..self }
+    }
+
     /// The address, with the port that port 0 became.
     pub(crate) fn address(&self) -> SocketAddr {
         self.address
@@ -103,7 +113,8 @@ impl Listener {
     fn answer(self, endpoint: BoxEndpoint<'static, Response>) -> Server {
         let stop = CancellationToken::new();
         let stopped = stop.clone().cancelled_owned();
-        let acceptor = Limited::new(self.acceptor, MOST_CONNECTIONS);
+        let acceptor =
+            Limited::new(MaybeTls { tcp: self.acceptor, tls: self.tls }, MOST_CONNECTIONS);
         let endpoint = endpoint.data(acceptor.clients.clone());
         let server = poem::Server::new_with_acceptor(acceptor).idle_timeout(IDLE);
         let task =

@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use poem::http::header::HOST;
-use poem::http::uri::Authority;
+use poem::http::uri::{Authority, Scheme};
 use poem::{PathPattern, Request, Response};
 use yunling_app::trace_context;
 
@@ -23,7 +23,8 @@ pub(super) struct Observation {
 impl Observation {
     pub(super) fn begin(request: &Request) -> Self {
         let method = METHODS.into_iter().find(|known| *known == request.method().as_str());
-        let is_https = request.header("x-forwarded-proto") == Some("https");
+        let is_https = *request.scheme() == Scheme::HTTPS
+            || request.header("x-forwarded-proto") == Some("https");
         let host = request.header(HOST).filter(|_| trace_context::is_on());
         Self {
             began: Instant::now(),

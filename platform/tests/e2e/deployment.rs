@@ -4,7 +4,7 @@
 
 use std::process::Command;
 
-use reqwest::{Client, Upgraded};
+use reqwest::{Certificate, Client, Upgraded, redirect};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixDatagram;
@@ -18,7 +18,7 @@ use crate::support::process::Process;
 use crate::support::talks::{Talk, TalkWorld};
 use crate::support::tenant::{ACCOUNT, APPID, TOKEN};
 use crate::support::world::World;
-use crate::support::{PATIENCE, batch};
+use crate::support::{PATIENCE, batch, command, until};
 
 const PASSWORD: &str = "a-long-enough-password";
 
@@ -110,6 +110,54 @@ async fn through_nginx(prefix: &str) {
     let request = client.post(format!("{base}{}", batch::path())).basic_auth(ACCOUNT, Some(TOKEN));
     let reply = request.json(&body).send().await.unwrap().text().await.unwrap();
     assert!(reply.contains(r#""statusCode":"0""#), "{reply}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn https_and_wss_are_served_from_certificate_files() {
+    let mut talks = Box::pin(TalkWorld::start(json!({}), |document| {
+        let account = &mut document["accounts"][0];
+        account["users"] =
+            json!([{ "email": "li@example.com", "password": PASSWORD, "role": "owner" }]);
+        account["agents"] = json!([{ "number": "1001", "password": PASSWORD }]);
+    }))
+    .await;
+    let node = &mut talks.world.node;
+    assert!(node.terminate().await.success());
+    let own = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();
+    std::fs::write(node.folder().join("own.pem"), own.cert.pem()).unwrap();
+    std::fs::write(node.folder().join("own.key"), own.signing_key.serialize_pem()).unwrap();
+    let tls = json!({ "certificate": "own.pem", "key": "own.key" });
+    node.change_settings(&json!({ "http": { "tls": tls } }));
+    node.start_again();
+    let address = node.url().replace("http://", "");
+    until("the node listens", || std::net::TcpStream::connect(&address).is_ok()).await;
+
+    // A client that never starts its handshake blocks no other.
+    let _silent = std::net::TcpStream::connect(&address).unwrap();
+    let client = Client::builder()
+        .no_proxy()
+        .tls_certs_only([Certificate::from_pem(own.cert.pem().as_bytes()).unwrap()])
+        .redirect(redirect::Policy::none())
+        .timeout(PATIENCE)
+        .build()
+        .unwrap();
+    let origin = format!("https://{address}");
+    check_pages(&client, &origin, "").await;
+    assert_eq!(node.healthz().await, None, "plain HTTP is not served");
+    let login = json!({ "email": "li@example.com", "password": PASSWORD });
+    let reply = client.post(format!("{origin}/api/v1/sessions")).json(&login).send().await.unwrap();
+    assert!(reply.headers()["set-cookie"].to_str().unwrap().contains("; Secure"), "{reply:?}");
+    check_websockets(&client, &origin, &origin).await;
+
+    let config = node.config();
+    let said = command::run(&["doctor", "--json", "--config", config.to_str().unwrap()]).await;
+    let report: Value = serde_json::from_str(&said.text()).unwrap();
+    // The SIP port passes only if `doctor` recognises the running node.
+    for name in ["certificate http.tls".to_owned(), format!("sip udp:{}", node.sip())] {
+        let mut checks = report["checks"].as_array().unwrap().iter();
+        let check = checks.find(|check| check["name"] == name).unwrap();
+        assert_eq!(check["verdict"], "ok", "{check}");
+    }
 }
 
 async fn text_at(client: &Client, url: &str) -> String {

@@ -48,6 +48,11 @@ impl Settings {
                 *file = from_folder(folder, file);
             }
         }
+        if let Some(tls) = &mut settings.http.tls {
+            for file in [&mut tls.certificate, &mut tls.key] {
+                *file = from_folder(folder, file);
+            }
+        }
         for provider in &mut settings.oidc {
             provider.place(folder);
         }

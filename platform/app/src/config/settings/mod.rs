@@ -29,7 +29,7 @@ pub use telemetry::Telemetry;
 
 use super::yaml::{Parsed, Zone};
 use serde::Deserialize;
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::path::PathBuf;
 use yunling_domain::{Micros, NodeNumber};
 use yunling_store::{Copies, Migrate, OpenOptions};
@@ -149,6 +149,35 @@ pub struct Http {
     /// `http.event_streams`
     #[serde(default)]
     pub event_streams: EventStreamLimits,
+    /// If set, `listen` serves HTTPS and WSS instead of HTTP.
+    pub tls: Option<HttpTls>,
+}
+
+impl Http {
+    /// The URL scheme of `listen`.
+    pub fn scheme(&self) -> &'static str {
+        if self.tls.is_some() { "https" } else { "http" }
+    }
+
+    /// The address at which this machine reaches `listen`: a wildcard becomes loopback.
+    pub fn local_address(&self) -> SocketAddr {
+        let ip: IpAddr = match self.listen.ip() {
+            ip if !ip.is_unspecified() => ip,
+            IpAddr::V4(_) => Ipv4Addr::LOCALHOST.into(),
+            IpAddr::V6(_) => Ipv6Addr::LOCALHOST.into(),
+        };
+        SocketAddr::new(ip, self.listen.port())
+    }
+}
+
+/// `http.tls:` — PEM files, read at startup.
+#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct HttpTls {
+    /// The server certificate, followed by any intermediate certificates.
+    pub certificate: PathBuf,
+    /// Its unencrypted private key.
+    pub key: PathBuf,
 }
 
 /// `http.event_streams:` — how many conversations may be followed at once; each stream holds a
@@ -347,7 +376,7 @@ impl Settings {
     pub fn public_url(&self) -> String {
         match &self.http.public_url {
             Some(url) => url.as_str().trim_end_matches('/').to_owned(),
-            None => format!("http://{}", self.http.listen),
+            None => format!("{}://{}", self.http.scheme(), self.http.listen),
         }
     }
 }
