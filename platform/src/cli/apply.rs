@@ -6,48 +6,58 @@ use anyhow::{Context as _, bail};
 use clap::Args;
 use serde_json::{Value, json};
 use yunling_app::config::documents;
+use yunling_app::config::settings::Settings;
 
 /// The token that a node mints for its operator, in its data folder.
 const OPERATOR_TOKEN: &str = "operator.token";
+const DEFAULT_SERVER: &str = "http://127.0.0.1:8080";
 
-/// Show what resource documents would change, and change it.
+/// Apply resource files to a running server.
 #[derive(Debug, Args)]
 pub(super) struct Apply {
-    /// A resource document; may be given several times.
+    /// Resource file. Can be repeated.
     #[arg(short, long = "file", value_name = "FILE", required = true)]
     file: Vec<PathBuf>,
-    /// Only show what would change.
+    /// Show the changes without applying them.
     #[arg(long)]
     plan: bool,
-    /// Delete what these files applied earlier and do not name any more.
+    /// Delete resources that were removed from these files.
     #[arg(long)]
     prune: bool,
-    /// Where both sides changed a field, take the file's.
+    /// Resolve conflicts in favour of the file.
     #[arg(long)]
     force: bool,
-    /// The server.
-    #[arg(long, value_name = "URL", default_value = "http://127.0.0.1:8080")]
-    server: String,
-    /// The operator's token; absent: read from the data folder.
-    #[arg(long, value_name = "T", env = "YUNLING_TOKEN", hide_env_values = true)]
+    /// Configuration file that gives the server's address and data directory. Default: yunling.yaml,
+    /// if it exists.
+    #[arg(long, value_name = "FILE", env = "YUNLING_CONFIG")]
+    config: Option<PathBuf>,
+    /// Server URL. Default: from the configuration, or `http://127.0.0.1:8080`.
+    #[arg(long, value_name = "URL")]
+    server: Option<String>,
+    #[arg(long, value_name = "TOKEN", env = "YUNLING_OPERATOR_TOKEN", hide_env_values = true)]
+    #[arg(
+        help = "Operator token. Default: read from the data directory. Also accepts [env: YUNLING_TOKEN]"
+    )]
     token: Option<String>,
-    /// Where to read the operator's token.
-    #[arg(long, value_name = "DIR", default_value = super::DEFAULT_DATA_DIR)]
-    data: PathBuf,
+    /// Data directory that holds operator.token. Default: from the configuration, or ./data.
+    #[arg(long, value_name = "DIR")]
+    data: Option<PathBuf>,
 }
 
 impl Apply {
     pub(super) fn run(self) -> anyhow::Result<()> {
         let files = documents::load(&self.file)?;
-        let token = match &self.token {
-            Some(token) => token.clone(),
-            None => read_token(&self.data)?,
-        };
+        let settings = self.settings()?;
+        let server = self.server.clone().or_else(|| settings.as_ref().map(server_url));
+        let server = server.unwrap_or_else(|| DEFAULT_SERVER.to_owned());
+        let data = self.data.clone().or_else(|| settings.map(|settings| settings.data_dir));
+        let data = data.unwrap_or_else(|| super::DEFAULT_DATA_DIR.into());
+        let token = self.operator_token(&data, std::env::var("YUNLING_TOKEN").ok())?;
         let request = json!({
             "files": files.iter().map(documents::DocumentFile::to_wire).collect::<Vec<_>>(),
             "options": { "force": self.force, "prune": self.prune },
         });
-        let url = format!("{}/api/v1/apply", self.server.trim_end_matches('/'));
+        let url = format!("{}/api/v1/apply", server.trim_end_matches('/'));
         let answer = super::runtime()?.block_on(send(&url, &token, self.plan, &request))?;
         print!("{}", answer["text"].as_str().unwrap_or_default());
         // The only time that anybody sees them, so before anything that may fail.
@@ -70,6 +80,44 @@ impl Apply {
             );
         }
         Ok(())
+    }
+
+    /// The configuration given with `--config`, or the default file if no option names a server.
+    fn settings(&self) -> anyhow::Result<Option<Settings>> {
+        if let Some(file) = &self.config {
+            return Ok(Some(Settings::load(file)?));
+        }
+        if self.server.is_some() || self.data.is_some() {
+            return Ok(None);
+        }
+        // If ./data belongs to another server, such as `yunling dev`, that server stays the default.
+        let data = std::fs::canonicalize(super::DEFAULT_DATA_DIR).ok();
+        let settings = Settings::load(Path::new(super::DEFAULT_CONFIG)).ok();
+        Ok(settings.filter(|found| data.is_none() || data == found.data_dir.canonicalize().ok()))
+    }
+
+    /// `shared` is `YUNLING_TOKEN`, where the SDKs expect a tenant's token. Unless it has the form of
+    /// an operator token, a local server's token file takes precedence over it.
+    fn operator_token(&self, data: &Path, shared: Option<String>) -> anyhow::Result<String> {
+        if let Some(token) = self.token.as_ref().filter(|token| !token.is_empty()) {
+            return Ok(token.clone());
+        }
+        let is_local = self.server.is_none() || self.data.is_some();
+        match shared {
+            Some(token) if token.starts_with("ylo_") || !is_local => Ok(token),
+            Some(token) => Ok(read_token(data).unwrap_or(token)),
+            None => read_token(data),
+        }
+    }
+}
+
+/// Loopback if the server listens there without TLS; otherwise the public URL.
+fn server_url(settings: &Settings) -> String {
+    let local = settings.http.local_address();
+    if settings.http.tls.is_none() && local.ip().is_loopback() {
+        format!("http://{local}")
+    } else {
+        settings.public_url()
     }
 }
 
@@ -119,7 +167,7 @@ fn read_token(data: &Path) -> anyhow::Result<String> {
     let file = data.join(OPERATOR_TOKEN);
     let token = std::fs::read_to_string(&file).with_context(|| {
         format!(
-            "no --token was given, and {} cannot be read (--data names the server's data folder)",
+            "cannot read {}: pass --config or --data, or set YUNLING_OPERATOR_TOKEN",
             file.display()
         )
     })?;
@@ -128,7 +176,35 @@ fn read_token(data: &Path) -> anyhow::Result<String> {
 
 #[cfg(test)]
 mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
     use super::*;
+
+    #[test]
+    fn a_tenant_token_in_the_environment_does_not_hide_the_token_file() {
+        let data = tempfile::tempdir().unwrap();
+        std::fs::write(data.path().join(OPERATOR_TOKEN), "ylo_file\n").unwrap();
+        let remote = Some("https://voice.example.com");
+        for (own, server, shared, expected) in [
+            (None, None, None, "ylo_file"),
+            (None, None, Some("tenant"), "ylo_file"),
+            (None, None, Some("ylo_shared"), "ylo_shared"),
+            (None, remote, Some("any"), "any"),
+            (Some("ylo_own"), None, Some("ylo_shared"), "ylo_own"),
+        ] {
+            let apply = Apply {
+                file: Vec::new(),
+                plan: false,
+                prune: false,
+                force: false,
+                config: None,
+                server: server.map(str::to_owned),
+                token: own.map(str::to_owned),
+                data: None,
+            };
+            let token = apply.operator_token(data.path(), shared.map(str::to_owned));
+            assert_eq!(token.unwrap(), expected);
+        }
+    }
 
     #[test]
     fn secrets_leave_this_machine_only_over_tls() {

@@ -4,30 +4,28 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use clap::Args;
-use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
 use yunling_app::system::backup;
 use yunling_app::system::backup::{Progress, Secrets, Target};
 
 use crate::clock::SystemClock;
 
-/// Copy a node, which may be running, into one file.
+/// Back up to a single archive; the server can keep running.
 #[derive(Debug, Args)]
 pub(super) struct Backup {
-    /// The node's settings.
-    #[arg(long, value_name = "FILE")]
-    config: PathBuf,
-    /// The archive to be written; `-` is standard output.
+    #[command(flatten)]
+    config: super::ConfigFile,
+    /// Output archive, or `-` for standard output.
     #[arg(long, value_name = "FILE.tar")]
     to: PathBuf,
-    /// Put secret.key and operator.token into it: whoever has it can read everything.
+    /// Include secret.key and operator.token. The archive then gives access to all secrets.
     #[arg(long)]
     with_secrets: bool,
 }
 
 impl Backup {
     pub(super) fn run(self) -> anyhow::Result<()> {
-        let settings = Settings::load(&self.config)?;
+        let settings = self.config.load()?;
         let to = match &self.to {
             dash if dash == Path::new("-") => Target::Output,
             file => Target::File(file.clone()),

@@ -16,13 +16,13 @@ use crate::node::Node;
 use crate::roles::Roles;
 use crate::{http, logging};
 
-/// Start everything on this machine: a demo tenant, a fake telephone network, a webhook inbox.
+/// Start a local demo with a sample account, a simulated carrier and a callback inbox.
 #[derive(Debug, Args)]
 pub(super) struct Dev {
-    /// Where everything is kept; delete it to begin anew.
+    /// Data directory. Delete it to reset the demo.
     #[arg(long, value_name = "DIR", default_value = super::DEFAULT_DATA_DIR)]
     data: PathBuf,
-    /// Where the HTTP server listens.
+    /// HTTP listen address.
     #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:8080")]
     http: SocketAddr,
 }

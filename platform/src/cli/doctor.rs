@@ -1,28 +1,25 @@
 //! `yunling doctor`: what is wrong with this node, and what to do.
 
-use std::path::PathBuf;
-
 use clap::Args;
 
 use crate::doctor::{self, Language};
 
-/// Look at everything that a node needs, and say what is wrong and what to do.
+/// Check the configuration and environment, and suggest fixes.
 #[derive(Debug, Args)]
 pub(super) struct Doctor {
-    /// The node's settings.
-    #[arg(long, value_name = "FILE", default_value = "yunling.yaml")]
-    config: PathBuf,
-    /// For machines: everything that was found, in both languages.
+    #[command(flatten)]
+    config: super::ConfigFile,
+    /// Print the report as JSON, in both languages.
     #[arg(long)]
     json: bool,
-    /// The language of what is said; else that of LC_ALL, LC_MESSAGES or LANG.
+    /// Report language. Default: from LC_ALL, LC_MESSAGES or LANG.
     #[arg(long, value_enum, value_name = "LANGUAGE")]
     lang: Option<Language>,
 }
 
 impl Doctor {
     pub(super) fn run(self) -> anyhow::Result<()> {
-        let report = super::runtime()?.block_on(doctor::examine(&self.config));
+        let report = super::runtime()?.block_on(doctor::examine(&self.config.path));
         if self.json {
             println!("{:#}", report.json());
         } else {

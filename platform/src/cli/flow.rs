@@ -9,9 +9,9 @@ use yunling_app::ivr::scenarios;
 
 #[derive(Debug, Subcommand)]
 pub(super) enum Flow {
-    /// Run scenarios against the flows in tenant files. Needs no server and no secrets.
+    /// Run scenarios against the flows in resource files. Needs no server and no secrets.
     Test {
-        /// A tenant file, as for `apply`. Can be repeated.
+        /// Resource file, as for `apply`. Can be repeated.
         #[arg(short, long, value_name = "FILE", required = true)]
         file: Vec<PathBuf>,
         /// The YAML file of scenarios.

@@ -1,7 +1,5 @@
 //! `yunling migrate`: the schema brought up to date by the operator's word.
 
-use std::path::PathBuf;
-
 use anyhow::Context as _;
 use clap::Args;
 use yunling_app::config::settings::Settings;
@@ -11,20 +9,19 @@ use yunling_workers::tables;
 
 use crate::clock::SystemClock;
 
-/// Show which migrations a database is behind by, and apply them.
+/// Apply pending database migrations.
 #[derive(Debug, Args)]
 pub(super) struct Migrate {
-    /// The node's settings.
-    #[arg(long, value_name = "FILE")]
-    config: PathBuf,
-    /// Only show.
+    #[command(flatten)]
+    config: super::ConfigFile,
+    /// List pending migrations without applying them.
     #[arg(long)]
     plan: bool,
 }
 
 impl Migrate {
     pub(super) fn run(self) -> anyhow::Result<()> {
-        let settings = Settings::load(&self.config)?;
+        let settings = self.config.load()?;
         super::runtime()?.block_on(async {
             let outcome = if self.plan { plan(&settings).await } else { apply(&settings).await };
             outcome.context("database.url")

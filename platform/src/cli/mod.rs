@@ -1,4 +1,4 @@
-//! The command line: DESIGN's contract with outside tools.
+//! The command line.
 
 mod apply;
 mod backup;
@@ -10,7 +10,10 @@ mod openapi;
 mod restore;
 mod serve;
 
-use clap::{Parser, Subcommand};
+use std::path::PathBuf;
+
+use clap::{Args, Parser, Subcommand};
+use yunling_app::config::settings::Settings;
 
 /// 云铃 Yunling: a cloud-calling platform in one binary.
 #[derive(Debug, Parser)]
@@ -22,26 +25,26 @@ pub struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Start everything on this machine: a demo tenant, a fake telephone network, a webhook inbox.
+    /// Start a local demo with a sample account, a simulated carrier and a callback inbox.
     Dev(dev::Dev),
-    /// Run a node as its configuration says.
+    /// Start the server.
     Serve(serve::Serve),
-    /// Show what resource documents would change, and change it.
+    /// Apply resource files to a running server.
     Apply(apply::Apply),
     /// Test IVR flows.
     #[command(subcommand)]
     Flow(flow::Flow),
-    /// Show which migrations a database is behind by, and apply them.
+    /// Apply pending database migrations.
     Migrate(migrate::Migrate),
-    /// Copy a node, which may be running, into one file.
+    /// Back up to a single archive; the server can keep running.
     Backup(backup::Backup),
-    /// Put a node back from such a file.
+    /// Restore from a backup.
     Restore(restore::Restore),
-    /// Look at everything that a node needs, and say what is wrong and what to do.
+    /// Check the configuration and environment, and suggest fixes.
     Doctor(doctor::Doctor),
-    /// Print the API's OpenAPI document, or the error catalogue.
+    /// Print the OpenAPI document or the error catalogue.
     Openapi(openapi::Openapi),
-    /// The fake telephone network, as `dev` starts it.
+    /// Run the simulated carrier that `dev` uses.
     #[command(hide = true, name = "carrier-sim")]
     CarrierSim(yunling_carrier_sim::Options),
 }
@@ -75,5 +78,19 @@ fn runtime() -> anyhow::Result<tokio::runtime::Runtime> {
     Ok(tokio::runtime::Builder::new_multi_thread().enable_all().build()?)
 }
 
-/// Where the data folder is when nobody says.
+// The `--config` option. A doc comment here would become part of each command's help.
+#[derive(Debug, Args)]
+struct ConfigFile {
+    /// Configuration file.
+    #[arg(long = "config", value_name = "FILE", env = "YUNLING_CONFIG", default_value = DEFAULT_CONFIG)]
+    path: PathBuf,
+}
+
+impl ConfigFile {
+    fn load(&self) -> anyhow::Result<Settings> {
+        Ok(Settings::load(&self.path)?)
+    }
+}
+
+const DEFAULT_CONFIG: &str = "yunling.yaml";
 const DEFAULT_DATA_DIR: &str = "./data";

@@ -2,7 +2,7 @@
 
 use clap::Args;
 
-/// Print the API's OpenAPI document, or the error catalogue.
+/// Print the OpenAPI document or the error catalogue.
 #[derive(Debug, Args)]
 pub(super) struct Openapi {
     /// Print the error catalogue instead.

@@ -3,7 +3,6 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use yunling_app::config::settings::Settings;
 use yunling_app::ports::Clock as _;
 use yunling_app::system::backup;
 use yunling_app::system::backup::Queued;
@@ -11,27 +10,26 @@ use yunling_app::system::backup::Queued;
 use super::backup::progress;
 use crate::clock::SystemClock;
 
-/// Put a node back from a file that `yunling backup` wrote.
+/// Restore from a backup.
 #[derive(Debug, Args)]
 pub(super) struct Restore {
-    /// The archive.
+    /// Backup archive.
     #[arg(long, value_name = "FILE.tar")]
     from: PathBuf,
-    /// The node's settings: they say where everything goes.
-    #[arg(long, value_name = "FILE")]
-    config: PathBuf,
-    /// Replace what is there; files are kept aside.
+    #[command(flatten)]
+    config: super::ConfigFile,
+    /// Replace existing data. Existing files are moved aside.
     #[arg(long)]
     force: bool,
-    /// Dial what waited for a line when the backup was taken. Only where the node was stopped before
-    /// the backup and did not run since: else numbers may be called a second time.
+    /// Dial the calls that were queued at backup time. Use only if the server was stopped before
+    /// the backup and has not run since; otherwise numbers may be called twice.
     #[arg(long)]
     dial_queued: bool,
 }
 
 impl Restore {
     pub(super) fn run(self) -> anyhow::Result<()> {
-        let settings = Settings::load(&self.config)?;
+        let settings = self.config.load()?;
         let queued = if self.dial_queued { Queued::Dial } else { Queued::Hold };
         let wanted = backup::Restore {
             from: self.from,

@@ -1,7 +1,6 @@
 //! `yunling serve`: a node as its configuration says.
 
 use std::net::SocketAddr;
-use std::path::PathBuf;
 
 use anyhow::Context as _;
 use clap::Args;
@@ -16,23 +15,22 @@ use crate::roles::Roles;
 use crate::telemetry::{Export, Traces};
 use crate::{http, logging, systemd};
 
-/// Run a node as its configuration says.
+/// Start the server.
 #[derive(Debug, Args)]
 pub(super) struct Serve {
-    /// The node's settings; deploy/yunling.yaml explains every key.
-    #[arg(long, value_name = "FILE")]
-    config: PathBuf,
-    /// What this process does: some of api, calls, workers.
+    #[command(flatten)]
+    config: super::ConfigFile,
+    /// Comma-separated roles to run: api, calls, workers.
     #[arg(long, default_value = "api,calls,workers")]
     roles: Roles,
-    /// The node number, instead of the configuration's.
+    /// Five-digit node number. Overrides the configuration.
     #[arg(long, value_name = "N")]
     node: Option<NodeNumber>,
 }
 
 impl Serve {
     pub(super) fn run(self) -> anyhow::Result<()> {
-        let mut settings = Settings::load(&self.config)?;
+        let mut settings = self.config.load()?;
         if let Some(node) = self.node {
             settings.node = Parsed(node);
         }
