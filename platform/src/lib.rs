@@ -13,6 +13,7 @@ mod http;
 mod logging;
 mod node;
 mod object_store;
+mod offline;
 mod oidc_client;
 mod ports;
 mod roles;

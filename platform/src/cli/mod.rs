@@ -5,8 +5,11 @@ mod backup;
 mod dev;
 mod doctor;
 mod flow;
+mod init;
 mod migrate;
 mod openapi;
+mod operator;
+mod reset_password;
 mod restore;
 mod serve;
 
@@ -27,6 +30,11 @@ pub struct Cli {
 enum Command {
     /// Start a local demo with a sample account, a simulated carrier and a callback inbox.
     Dev(dev::Dev),
+    /// Write a configuration file and create the first operator.
+    ///
+    /// An existing configuration file is used as it is. The password is generated and printed, unless
+    /// YUNLING_OPERATOR_PASSWORD is set.
+    Init(init::Init),
     /// Start the server.
     Serve(serve::Serve),
     /// Apply resource files to a running server.
@@ -42,6 +50,11 @@ enum Command {
     Restore(restore::Restore),
     /// Check the configuration and environment, and suggest fixes.
     Doctor(doctor::Doctor),
+    /// Reset an operator's password and end their sessions.
+    ///
+    /// The server can keep running. The password is generated and printed, unless
+    /// YUNLING_OPERATOR_PASSWORD is set.
+    ResetPassword(reset_password::ResetPassword),
     /// Print the OpenAPI document or the error catalogue.
     Openapi(openapi::Openapi),
     /// Run the simulated carrier that `dev` uses.
@@ -57,6 +70,7 @@ impl Cli {
     pub fn run(self) -> anyhow::Result<()> {
         match self.command {
             Command::Dev(command) => command.run(),
+            Command::Init(command) => command.run(),
             Command::Serve(command) => command.run(),
             Command::Apply(command) => command.run(),
             Command::Flow(command) => command.run(),
@@ -64,6 +78,7 @@ impl Cli {
             Command::Backup(command) => command.run(),
             Command::Restore(command) => command.run(),
             Command::Doctor(command) => command.run(),
+            Command::ResetPassword(command) => command.run(),
             Command::Openapi(command) => command.run(),
             Command::CarrierSim(options) => runtime()?.block_on(async {
                 yunling_carrier_sim::run(options).await?;
@@ -88,7 +103,9 @@ struct ConfigFile {
 
 impl ConfigFile {
     fn load(&self) -> anyhow::Result<Settings> {
-        Ok(Settings::load(&self.path)?)
+        let is_missing = matches!(self.path.try_exists(), Ok(false));
+        let hint = if is_missing { "; pass --config, or run `yunling init`" } else { "" };
+        Settings::load(&self.path).map_err(|error| anyhow::anyhow!("{error}{hint}"))
     }
 }
 

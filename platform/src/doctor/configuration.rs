@@ -4,24 +4,21 @@
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use yunling_app::App;
 use yunling_app::auth::Operator;
 use yunling_app::config::directory::Trunk;
 use yunling_app::config::documents;
 use yunling_app::config::settings::Settings;
-use yunling_app::ports::{Events, Ids, Random as _};
+use yunling_app::ports::Random as _;
 use yunling_app::provisioning::apply;
 use yunling_app::provisioning::apply::Options;
 use yunling_app::secrets::Keyring;
-use yunling_app::{App, Parts};
-use yunling_assets::Packs;
-use yunling_domain::event::ConversationEvent;
-use yunling_domain::{ConversationId, IdKind};
 use yunling_store::{OpenOptions, Store};
 
 use super::database;
 use super::report::{Report, both};
-use crate::clock::{SystemClock, SystemRandom};
-use crate::ports::Pokes;
+use crate::clock::SystemRandom;
+use crate::offline::assemble;
 
 /// The configuration, open to be read.
 pub(super) struct Configured {
@@ -58,21 +55,6 @@ impl Configured {
             let _ = std::fs::remove_dir_all(own);
         }
     }
-}
-
-/// Mints nothing: a doctor makes no requests.
-struct NoIds;
-
-impl Ids for NoIds {
-    fn mint(&self, _: IdKind) -> String {
-        String::new()
-    }
-}
-
-struct NoEvents;
-
-impl Events for NoEvents {
-    fn publish(&self, _: &ConversationId, _: &ConversationEvent) {}
 }
 
 pub(super) async fn read(settings: &Settings, report: &mut Report) -> Option<Configured> {
@@ -142,19 +124,4 @@ async fn of_documents(settings: &Settings) -> anyhow::Result<Configured> {
             Err(error)
         }
     }
-}
-
-async fn assemble(settings: &Settings, keyring: Keyring, store: Store) -> anyhow::Result<App> {
-    let parts = Parts {
-        store,
-        packs: Packs::load(None)?,
-        settings: settings.clone(),
-        keyring,
-        clock: Arc::new(SystemClock),
-        ids: Arc::new(NoIds),
-        random: Arc::new(SystemRandom),
-        poke: Arc::new(Pokes::default()),
-        events: Arc::new(NoEvents),
-    };
-    Ok(App::assemble(parts).await?)
 }

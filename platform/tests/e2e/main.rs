@@ -25,6 +25,7 @@ mod delivery_callbacks;
 mod deployment;
 mod doctor;
 mod faults;
+mod first_start;
 mod inbound;
 mod media_library;
 mod otlp_traces;

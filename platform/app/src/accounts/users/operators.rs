@@ -1,0 +1,77 @@
+//! Creates the first operator and resets an operator's password, without a signed-in user.
+
+use super::edit::{Edit, NewPassword, Place, edit, fresh};
+use crate::auth::Operator;
+use crate::config::documents::{Email, Role, UserDoc};
+use crate::config::yaml::Parsed;
+use crate::secrets::Plain;
+use crate::{App, AppError};
+use serde_json::json;
+use yunling_domain::AccountId;
+use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
+
+/// Whether an enabled operator has a password or can use single sign-on.
+pub fn an_operator_can_sign_in(app: &App) -> bool {
+    let (directory, platform) = (app.directory(), AccountId::new(""));
+    let has_sso = !app.settings().oidc.is_empty();
+    let operators = directory.users_in(&platform);
+    operators.iter().any(|user| !user.disabled && (has_sso || user.password.is_some()))
+}
+
+/// Creates an operator that belongs to no resource file.
+///
+/// # Errors
+/// `BAD_PARAMETER` for an invalid password; `CONFLICT` if the operator exists.
+pub async fn create_operator(
+    app: &App,
+    caller: &Operator,
+    email: &Email,
+    password: Plain,
+) -> Result<(), AppError> {
+    let password = NewPassword::of(app, password, "password").await?;
+    let platform = AccountId::new("");
+    let user = UserDoc {
+        email: Parsed(email.clone()),
+        password: None,
+        password_file: None,
+        password_env: None,
+        name: None,
+        role: Role::Operator,
+        disabled: None,
+    };
+    let mut doc = fresh(&platform, &user);
+    password.set(&mut doc);
+    let place = Place { account: &platform, email: email.as_str(), who: caller.who() };
+    edit(app, place, move |stored| {
+        if stored.is_some() {
+            return Err(AppError::new(CONFLICT).with_detail("this operator already exists"));
+        }
+        let detail = json!({ "role": Role::Operator });
+        Ok(Edit { doc: Some(doc), action: "user.create", detail, keeps: None, uses: None })
+    })
+    .await
+}
+
+/// Sets an operator's password and ends their sessions.
+///
+/// # Errors
+/// `BAD_PARAMETER` for an invalid password; `NOT_FOUND`.
+pub async fn set_operator_password(
+    app: &App,
+    caller: &Operator,
+    email: &Email,
+    password: Plain,
+) -> Result<(), AppError> {
+    let password = NewPassword::of(app, password, "password").await?;
+    let platform = AccountId::new("");
+    let place = Place { account: &platform, email: email.as_str(), who: caller.who() };
+    edit(app, place, move |stored| {
+        let mut doc = stored.ok_or_else(|| {
+            AppError::new(NOT_FOUND).with_detail("no operator has this email address")
+        })?;
+        password.set(&mut doc);
+        let detail = json!({});
+        Ok(Edit { doc: Some(doc), action: "user.password", detail, keeps: None, uses: None })
+    })
+    .await
+}
