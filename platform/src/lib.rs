@@ -15,6 +15,7 @@ mod node;
 mod object_store;
 mod offline;
 mod oidc_client;
+mod placeholders;
 mod ports;
 mod roles;
 mod smtp;

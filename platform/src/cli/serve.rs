@@ -6,6 +6,7 @@ use anyhow::Context as _;
 use clap::Args;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio_util::sync::CancellationToken;
+use yunling_app::accounts::users;
 use yunling_app::config::settings::Settings;
 use yunling_app::config::yaml::Parsed;
 use yunling_domain::NodeNumber;
@@ -13,7 +14,7 @@ use yunling_domain::NodeNumber;
 use crate::node::Node;
 use crate::roles::Roles;
 use crate::telemetry::{Export, Traces};
-use crate::{http, logging, systemd};
+use crate::{http, logging, placeholders, systemd};
 
 /// Start the server.
 #[derive(Debug, Args)]
@@ -65,6 +66,12 @@ async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
         None => None,
     };
     let metrics_server = metrics_listener.map(|listener| listener.serve_metrics(&node));
+    if roles.api && !users::an_operator_can_sign_in(&node.app) {
+        tracing::warn!("no operator can sign in to the console: run `yunling init` to create one");
+    }
+    for placeholder in placeholders::find(&node.app) {
+        tracing::warn!("sample value in use, replace it: {placeholder}");
+    }
     node.begin();
     tracing::info!(node = %node.app.settings().node.0, version = env!("CARGO_PKG_VERSION"), "ready");
     systemd::notify("READY=1");

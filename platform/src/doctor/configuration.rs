@@ -22,7 +22,7 @@ use crate::offline::assemble;
 
 /// The configuration, open to be read.
 pub(super) struct Configured {
-    app: App,
+    pub(super) app: App,
     /// A database of our own, where the node has none yet.
     own: Option<PathBuf>,
 }

@@ -17,6 +17,7 @@ mod object_store;
 mod oidc;
 mod ports;
 mod report;
+mod setup;
 mod throwaway;
 mod trunks;
 mod validity;
@@ -37,6 +38,9 @@ pub(crate) async fn examine(config: &Path) -> Report {
     disk::look(&settings, &mut report).await;
     database::look(&settings, &mut report).await;
     let configured = configuration::read(&settings, &mut report).await;
+    if let Some(configured) = &configured {
+        setup::look(&configured.app, &mut report).await;
+    }
     let trunks = configured.as_ref().map(configuration::Configured::trunks).unwrap_or_default();
     let running = ports::look_sip(&settings, &mut report).await;
     ports::look_rtp(&settings, &trunks, &mut report);

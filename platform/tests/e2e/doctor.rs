@@ -10,6 +10,7 @@ use crate::support::carrier::Carrier;
 use crate::support::command;
 use crate::support::node::merge;
 use crate::support::ports::Ports;
+use crate::support::refused_start::refused_start;
 use crate::support::tenant;
 use crate::support::world::World;
 use serde_json::{Value, json};
@@ -106,6 +107,28 @@ async fn a_sound_node_is_found_sound_before_its_first_start_and_nothing_is_left_
     let said = command::run(&["doctor", "--lang", "zh", "--config", &place.config()]).await;
     assert!(said.success, "{}", said.stderr);
     assert!(said.text().contains("正常  settings"), "{}", said.text());
+}
+
+#[tokio::test]
+async fn resource_files_are_validated_after_a_failed_start() {
+    let carrier = Carrier::start(&[]).await;
+    let settings = json!({ "http": { "public_url": "https://voice.example.com" } });
+    let place = Place::new(carrier.address(), &settings, |tenant| {
+        tenant["operators"] = json!([{ "email": "ops@example.com", "password_env": "YL_UNSET" }]);
+    });
+    let (_, output) = refused_start(Path::new(&place.config())).await;
+    assert!(output.contains("YL_UNSET"), "{output}");
+    let (success, report) = doctor(&place.config()).await;
+    assert!(!success, "{report:#}");
+    for (name, verdict, words) in [
+        ("resources", "fail", "YL_UNSET"),
+        ("operator", "warn", "no operator can sign in"),
+        ("placeholders", "warn", "http.public_url: voice.example.com"),
+    ] {
+        let check = check(&report, name);
+        assert_eq!(check["verdict"], verdict, "{check}");
+        assert!(check["found"]["en"].as_str().unwrap().contains(words), "{check}");
+    }
 }
 
 #[tokio::test]

@@ -1,0 +1,51 @@
+//! Signs of an unfinished installation: invalid resource files, no operator, sample values.
+
+use yunling_app::App;
+use yunling_app::accounts::users;
+use yunling_app::config::documents;
+use yunling_app::provisioning::apply::{self, Options};
+
+use super::report::{Report, both};
+use crate::placeholders;
+
+pub(super) async fn look(app: &App, report: &mut Report) {
+    let count = app.settings().resources.len();
+    if count > 0 {
+        match Box::pin(validate_resources(app)).await {
+            Ok(()) => report.ok("resources", both!("{count} 个文件有效", "valid files: {count}")),
+            Err(error) => report.fail(
+                "resources",
+                both!("{error:#}", "{error:#}"),
+                both!(
+                    "修正资源文件，并在与服务相同的环境变量下运行 doctor",
+                    "fix the resource files, and run doctor with the server's environment variables"
+                ),
+            ),
+        }
+    }
+    if users::an_operator_can_sign_in(app) {
+        report.ok("operator", both!("已有可登录的平台管理员", "an operator can sign in"));
+    } else {
+        report.warn(
+            "operator",
+            both!("没有可登录控制台的平台管理员", "no operator can sign in to the console"),
+            both!("运行 yunling init 创建", "run yunling init to create one"),
+        );
+    }
+    let found = placeholders::find(app).join(", ");
+    if !found.is_empty() {
+        report.warn(
+            "placeholders",
+            both!("仍在使用示例值：{found}", "sample values in use: {found}"),
+            both!("请改为实际地址", "replace them with your own addresses"),
+        );
+    }
+}
+
+/// Every start applies the files, so they must be valid even after the database is filled.
+async fn validate_resources(app: &App) -> anyhow::Result<()> {
+    let files = documents::load(&app.settings().resources)?;
+    let plan = Box::pin(apply::plan(app, &files, Options::default())).await?;
+    anyhow::ensure!(plan.problems.is_empty(), "{plan}");
+    Ok(())
+}
