@@ -1,6 +1,7 @@
 # A Yunling node in a container, from an unpacked release archive:
+#     docker compose -f deploy/compose.yaml run --rm yunling yunling init --email YOUR_EMAIL
 #     docker compose -f deploy/compose.yaml up
-# Before that, set the addresses in deploy/yunling.yaml and the trunk in deploy/tenant.yaml.
+# First set the SIP and RTP addresses in deploy/yunling.yaml.
 
 services:
   yunling:
@@ -18,7 +19,9 @@ services:
     security_opt: ["no-new-privileges:true"]
     ulimits: { nofile: 65536 }
     environment:
-      YUNLING_DEMO_TOKEN: ${YUNLING_DEMO_TOKEN:?set the account's token}
+      YUNLING_CONFIG: /etc/yunling/yunling.yaml
+      # Passed through if set; only the example tenant.yaml reads it.
+      YUNLING_DEMO_TOKEN:
     volumes:
       - ../yunling:/usr/local/bin/yunling:ro
       - .:/etc/yunling:ro

@@ -1,9 +1,10 @@
 # Resource documents: an example tenant with one trunk, and what else a trunk may say. Applied at start by `resources:` in
 # yunling.yaml, or at any time:
-#     yunling apply -f tenant.yaml --plan --data /var/lib/yunling     # what would change
-#     yunling apply -f tenant.yaml --data /var/lib/yunling            # change it
-# --data is the data_dir of a server on this machine, where the operator's token lies; for another
-# server give --server URL and --token T.
+#     yunling apply -f tenant.yaml --plan     # what would change
+#     yunling apply -f tenant.yaml            # change it
+# `apply` finds a local server through --config (default: yunling.yaml). For a remote server, pass
+# --server URL and set YUNLING_OPERATOR_TOKEN.
+# This file is an example and is not applied by default. Replace its addresses and IDs before use.
 #
 # Applying an unchanged file does nothing. A field that was changed both here and on the server is
 # a conflict and shown in the plan; --force takes the file's value. --prune removes what an earlier

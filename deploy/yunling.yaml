@@ -35,7 +35,7 @@ http:
   # tls: { certificate: ./fullchain.pem, key: ./privkey.pem }
   # How others reach this server; the base of links that go out. Default: http:// and `listen`.
   # It may end in a path, such as https://example.com/voice.
-  public_url: "https://voice.example.com"
+  # public_url: "https://voice.example.com"
   # A separate address for /metrics, which `listen` then does not serve. It also answers /healthz.
   # Default: none.
   # metrics_listen: "127.0.0.1:9464"
@@ -78,7 +78,8 @@ http:
 sip:
   # Required. One entry per transport and address: udp:ADDRESS:PORT, tcp:… or tls:…. Trunks over
   # TLS are called without a tls: entry; it is for carriers that connect to us.
-  listen: ["udp:192.0.2.10:5060", "tcp:192.0.2.10:5060"]
+  # Replace 127.0.0.1 with an address of this machine that carriers can reach.
+  listen: ["udp:127.0.0.1:5060", "tcp:127.0.0.1:5060"]
   # The address that carriers are told to answer to, where a NAT stands between. Default: `listen`.
   # public_address: "203.0.113.10"
   # Whom tls: listeners show themselves as, PEM files; read at the start. Carriers over TLS that ask
@@ -93,7 +94,8 @@ sip:
 
 rtp:
   # Required. The local address of media.
-  address: "192.0.2.10"
+  # Replace 127.0.0.1 as in sip.listen.
+  address: "127.0.0.1"
   # Required. A pair of ports per call, the first even. 10,000 ports serve 5,000 calls at once.
   # Open the same range in the firewall for UDP.
   ports: "20000-29999"
@@ -125,7 +127,7 @@ callbacks:
 
 # Resource documents that are applied at every start, in this order, as by `yunling apply`.
 # Default: none.
-resources: ["./tenant.yaml"]
+# resources: ["./tenant.yaml"]
 
 calls:
   # How long a callee's phone rings, milliseconds.

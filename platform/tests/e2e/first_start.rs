@@ -152,3 +152,19 @@ async fn a_reset_replaces_the_password_and_ends_sessions_while_the_node_runs() {
         tokio::time::sleep(LOOK).await;
     }
 }
+
+#[tokio::test]
+async fn the_sample_configuration_starts_and_asks_for_an_operator() {
+    let place = Installation::new();
+    let sample = include_str!("../../../deploy/yunling.yaml")
+        .replace("/var/lib/yunling", "./data")
+        .replace("127.0.0.1:8080", &place.http())
+        .replace(":5060", &format!(":{}", place.ports.named(2)))
+        .replace("20000-29999", &place.ports.rtp());
+    std::fs::write(place.file("yunling.yaml"), sample).unwrap();
+    let server = place.serve().await;
+    let log = server.output();
+    assert!(log.contains("no operator can sign in") && !log.contains("sample value"), "{log}");
+    let output = succeeds(&mut place.command(&format!("init --email {EMAIL}")));
+    place.wait_for_sign_in(&printed_password(&output)).await;
+}
