@@ -9,7 +9,15 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 /// What goes beside the binary, from the root of the clone.
-const CONTENT: &[&str] = &["deploy", "LICENSE", "README.md", "README.zh-CN.md", "CHANGELOG.md"];
+const CONTENT: &[&str] = &[
+    "deploy",
+    "docs",
+    "ARCHITECTURE.md",
+    "LICENSE",
+    "README.md",
+    "README.zh-CN.md",
+    "CHANGELOG.md",
+];
 
 /// Build and pack a release.
 #[derive(clap::Args)]
@@ -28,10 +36,31 @@ impl Dist {
         run(workspace.cargo("build").args(["--release", "--package", "yunling"]))?;
         let name = format!("yunling-{}-{}", env!("CARGO_PKG_VERSION"), host_triple()?);
         let out = self.out.unwrap_or_else(|| workspace.target_dir().join("dist"));
-        let archive = pack(workspace.root(), &workspace.binary("release"), &name, &out)?;
+        let (stripped, symbols) = split_symbols(&workspace.binary("release"), &name, &out)?;
+        let archive = pack(workspace.root(), &stripped, &name, &out)?;
+        std::fs::remove_file(&stripped)?;
+        eprintln!("xtask: debug symbols: {}", symbols.display());
         println!("{}", archive.display());
         Ok(())
     }
+}
+
+/// Writes a stripped binary and its debug symbols to `out`, and returns both paths. The binary keeps
+/// its function names, and finds the symbols if they are placed next to it.
+fn split_symbols(binary: &Path, name: &str, out: &Path) -> Result<(PathBuf, PathBuf)> {
+    std::fs::create_dir_all(out).with_context(|| format!("cannot create {}", out.display()))?;
+    let stripped = out.join(format!("{name}.stripped"));
+    let symbols = out.join(format!("{name}.debug"));
+    run(Command::new("objcopy")
+        .args(["--only-keep-debug", "--compress-debug-sections=zlib"])
+        .arg(binary)
+        .arg(&symbols))?;
+    run(Command::new("objcopy")
+        .args(["--strip-debug", "--add-gnu-debuglink"])
+        .arg(&symbols)
+        .arg(binary)
+        .arg(&stripped))?;
+    Ok((stripped, symbols))
 }
 
 /// Packs the binary and [`CONTENT`] below one folder `name`. Names are sorted and owners and times
@@ -44,13 +73,14 @@ fn pack(root: &Path, binary: &Path, name: &str, out: &Path) -> Result<PathBuf> {
     }
     std::fs::create_dir_all(&stage)
         .with_context(|| format!("cannot create {}", stage.display()))?;
-    run(Command::new("cp").arg(binary).arg(&stage))?;
+    run(Command::new("cp").arg(binary).arg(stage.join("yunling")))?;
     for item in CONTENT {
         run(Command::new("cp").args(["-R"]).arg(root.join(item)).arg(&stage))?;
     }
     let archive = out.join(format!("{name}.tar.gz"));
     run(Command::new("tar")
         .args(["--sort=name", "--owner=0", "--group=0", "--numeric-owner", "--mtime=@0"])
+        .arg("--exclude=__pycache__")
         .args(["--use-compress-program", "gzip -9n", "--create", "--file"])
         .arg(&archive)
         .arg("--directory")
@@ -77,6 +107,17 @@ mod tests {
     use super::*;
 
     #[test]
+    fn the_stripped_binary_is_smaller_and_still_runs() {
+        let out = std::env::temp_dir().join(format!("yunling-strip-test-{}", std::process::id()));
+        let binary = std::env::current_exe().unwrap();
+        let (stripped, symbols) = split_symbols(&binary, "test", &out).unwrap();
+        let size = |file: &Path| std::fs::metadata(file).unwrap().len();
+        assert!(size(&stripped) < size(&binary) && size(&symbols) > 0);
+        assert!(Command::new(&stripped).arg("--list").output().unwrap().status.success());
+        std::fs::remove_dir_all(&out).unwrap();
+    }
+
+    #[test]
     fn an_archive_holds_the_binary_and_the_papers_and_is_the_same_twice() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap();
         let out = std::env::temp_dir().join(format!("yunling-dist-test-{}", std::process::id()));
@@ -92,7 +133,7 @@ mod tests {
 
         assert!(first == second, "two archives of one content differ");
         let listing = String::from_utf8(listing.stdout).unwrap();
-        for wanted in ["yunling", "LICENSE", "README.md", "deploy/yunling.yaml"] {
+        for wanted in ["yunling", "LICENSE", "README.md", "deploy/yunling.yaml", "docs/"] {
             assert!(listing.contains(&format!("yunling-test/{wanted}\n")), "{wanted} in {listing}");
         }
     }
