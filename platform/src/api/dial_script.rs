@@ -80,7 +80,7 @@ mod tests {
             assert!(!en.is_empty() && en.is_ascii(), "{word}: {en}");
             let is_chinese = |letter| ('\u{4e00}'..='\u{9fff}').contains(&letter);
             assert!(!zh.is_empty() && zh.chars().all(is_chinese), "{word}: {zh}");
-            let guide = include_str!("../../../docs/CLICK-TO-DIAL.md");
+            let guide = include_str!("../../../docs/reference/click-to-dial.md");
             assert!(guide.contains(&format!("| `{word}` | {en} | {zh} |")), "{word} in the guide");
             assert!(named.insert(word), "{word} twice");
         }

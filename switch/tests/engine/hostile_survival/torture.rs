@@ -175,7 +175,7 @@ fn every_message_of_the_rfc_is_in_the_table() {
 /// `YUNLING_WRITE_DOCS=1` writes it.
 #[test]
 fn the_table_in_the_docs_is_this_one() {
-    let file = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/HOSTILE-INPUT.md");
+    let file = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../docs/development/security.md");
     let page = std::fs::read_to_string(&file).unwrap();
     let (begin, end) = ("<!-- torture table: begin -->\n", "<!-- torture table: end -->");
     let (before, rest) = page.split_once(begin).unwrap();
