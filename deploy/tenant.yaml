@@ -79,7 +79,7 @@ accounts:
     name: Demo
     # parent: "…"                                # the AccountSid whose sub-account this is: its owners act here too
     #
-    # Who signs in to the console. What each role may do: docs/SIGN-IN.md. The password is the first one
+    # Who signs in to the console. What each role may do: docs/reference/auth.md. The password is the first one
     # only; without one somebody who manages users hands out a link to set it.
     # role: owner | admin | analyst | supervisor | agent
     # users:
@@ -106,7 +106,7 @@ accounts:
         # Click-to-call. `destinations` opens classes of numbers (mobile, landline, toll_free400,
         # toll_free800, short, foreign); absent: mobiles and landlines.
         # destinations: [mobile, landline, toll_free400]
-        # Web pages of these origins may dial with browser tokens (docs/CLICK-TO-DIAL.md).
+        # Web pages of these origins may dial with browser tokens (docs/reference/click-to-dial.md).
         # origins: ["https://crm.example.com"]
         # Recordings: where it is told that one can be had (absent: nowhere), how long they are kept,
         # and how long a link holds (absent: as yunling.yaml says).
@@ -128,7 +128,7 @@ accounts:
     #     rest: { below_percent: 10, over_calls: 50, rest_min: 120 }   # left alone when hardly anybody answers
 
     # The contact centre. All of it is checked when it is applied: names that lead nowhere, steps that
-    # nobody comes to, rounds without an end. See docs/INBOUND.md.
+    # nobody comes to, rounds without an end. See docs/reference/inbound.md.
     #
     # Numbers under which the account is called, and where their calls go: flow, queue, agent or number.
     # inbound_numbers:

@@ -17,7 +17,7 @@ data_dir: /var/lib/yunling
 
 database:
   # Required. SQLite in a file of this machine, or postgres://USER:PASSWORD@HOST:PORT/DATABASE, which
-  # several nodes may share (docs/OPERATIONS.md, PostgreSQL).
+  # several nodes may share (docs/operations/database.md).
   url: "sqlite:///var/lib/yunling/yunling.db"
   # Who brings the schema up to date: automatic (every start) or manual (`yunling migrate`; a start
   # refuses a schema that is behind).
@@ -88,7 +88,7 @@ sip:
   # Name servers that trunks' names are asked of. Default: those of the system, and /etc/hosts.
   # dns: ["127.0.0.1:53"]
   # What one stranger may send, an IPv4 address or an IPv6 network of 64 bits; what is more is
-  # dropped unread and counted (docs/HOSTILE-INPUT.md). Trunks and the peers of calls are no
+  # dropped unread and counted (docs/development/security.md). Trunks and the peers of calls are no
   # strangers. Messages a second over time, and at once; a new connection counts as ten.
   flood: { per_source_per_s: 50, burst: 100 }
 
@@ -105,7 +105,7 @@ rtp:
   # for gone and hung up, seconds.
   silence_s: 30
 
-# Agents' phones (docs/AGENTS.md).
+# Agents' phones (docs/reference/agents.md).
 phones:
   # Challenge SIP phones with SHA-256 instead of MD5. Many phones support only MD5.
   digest_sha256: false
@@ -200,7 +200,7 @@ media:
   max_length_s: 600
 
 # Recordings of click-to-call conversations: WAV, 16 bits, 8 kHz, the caller in the left channel and
-# the others in the right; 1.9 MB a minute. (docs/OPERATIONS.md, Recordings)
+# the others in the right; 1.9 MB a minute. (docs/operations/recordings.md)
 recordings:
   # Where they go when they are complete: `disk` (they stay in the folder) or `s3` (they are moved to
   # an object store that speaks S3; until then they are heard from the folder).
@@ -218,7 +218,7 @@ recordings:
   #   access_key: "…"
   #   secret_key_file: ./s3-secret
   #   # A temporary key also needs session_token or session_token_env. For a key that rotates, give
-  #   # only credentials_file (docs/OBJECT-STORE.md).
+  #   # only credentials_file (docs/operations/object-store.md).
   # How long they are kept, days, where the application does not say (recording_keep_days). Then the
   # file is deleted; what is known of it stays.
   keep_days: 180
@@ -227,7 +227,7 @@ recordings:
   # Where less than so many mebibytes are free in the folder, no recording is begun; calls go on.
   min_free_mib: 1024
 
-# Files of exported call records (docs/CDRS.md). Where `recordings.store` is s3 they are moved there,
+# Files of exported call records (docs/reference/cdrs.md). Where `recordings.store` is s3 they are moved there,
 # below exports/, when they are complete; else they are had from whichever node reaches their folder.
 exports:
   # Where they grow. Default: exports in data_dir. Several nodes without s3 share one folder.

@@ -1,4 +1,4 @@
-//! The console: a program in the browser that knows Yunling only by its API (docs/CONSOLE.md).
+//! The console: a program in the browser that knows Yunling only by its API (docs/development/console.md).
 
 pub mod address;
 pub mod api;

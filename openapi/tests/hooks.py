@@ -45,13 +45,13 @@ def filter_case(context: HookContext, case: Case) -> bool:
     named = (unquote(str(value)) for value in (case.path_parameters or {}).values())
     if changes and not KEPT.isdisjoint(named):
         return False
-    # A field that is null is absent (docs/API-DESIGN.md), which is no wrong type.
+    # A field that is null is absent (docs/development/api-design.md), which is no wrong type.
     return not (isinstance(case.body, dict) and holds_null(case.body))
 
 
 @schemathesis.hook
 def filter_failure(context: HookContext, failure: Failure, case: Case, response: Response) -> bool:
-    """A number or a truth value in a text's place is taken as its text (docs/API-DESIGN.md), and whatever is
+    """A number or a truth value in a text's place is taken as its text (docs/development/api-design.md), and whatever is
     sent as CSV is a text."""
     if isinstance(failure, AcceptedNegativeData) and case.media_type == "text/csv":
         return False

@@ -1,4 +1,4 @@
-// Messages and addresses of docs/CTI.md.
+// Messages and addresses of docs/reference/cti.md.
 import { Failure } from "./errors.js";
 import type { Events, Flag, InitialData, Reply } from "./types.js";
 

@@ -1,4 +1,4 @@
-// A mock of docs/CTI.md, with enough SIP to register and ring a WebPhone.
+// A mock of docs/reference/cti.md, with enough SIP to register and ring a WebPhone.
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { createServer } from "node:http";

@@ -1,4 +1,4 @@
-//! A client of the CTI protocol (docs/CTI.md).
+//! A client of the CTI protocol (docs/reference/cti.md).
 
 use anyhow::{Context as _, Result, ensure};
 use futures_util::{SinkExt as _, StreamExt as _};

@@ -1,5 +1,5 @@
 //! The pages: what stands in the navigation, and which page an address opens. A page is a function in
-//! a file of its own; docs/CONSOLE.md shows how to add one.
+//! a file of its own; docs/development/console.md shows how to add one.
 
 mod audit;
 mod batches;

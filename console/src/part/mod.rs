@@ -1,4 +1,4 @@
-//! What pages are made of. Each part is a function that gives a view; docs/CONSOLE.md shows them at
+//! What pages are made of. Each part is a function that gives a view; docs/development/console.md shows them at
 //! work.
 
 mod badge;

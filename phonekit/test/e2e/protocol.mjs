@@ -1,4 +1,4 @@
-// docs/CTI.md over a bare WebSocket, with agents on PSTN phones.
+// docs/reference/cti.md over a bare WebSocket, with agents on PSTN phones.
 import assert from "node:assert/strict";
 import { assertFields } from "./support/agents.mjs";
 import { scenario } from "./support/tenant.mjs";

@@ -1,4 +1,4 @@
-// docs/CLICK-TO-DIAL.md
+// docs/reference/click-to-dial.md
 (() => {
 const me = document.currentScript, d = me.dataset, live = new Map(),
 base = new URL(`Accounts/${d.account}/Applications/${d.application}/ctc/Conversations`, me.src),

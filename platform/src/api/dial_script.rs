@@ -1,4 +1,4 @@
-//! `GET /dial.js`: makes telephone numbers of a web page dial (docs/CLICK-TO-DIAL.md).
+//! `GET /dial.js`: makes telephone numbers of a web page dial (docs/reference/click-to-dial.md).
 
 use std::io::Write as _;
 use std::sync::LazyLock;

@@ -1,4 +1,4 @@
-//! PhoneKit's server side: the CTI WebSocket, SIP over WebSocket, and its files (docs/CTI.md).
+//! PhoneKit's server side: the CTI WebSocket, SIP over WebSocket, and its files (docs/reference/cti.md).
 
 mod connection;
 mod files;

@@ -1,4 +1,4 @@
-//! The console's journeys in a real browser, against `yunling dev` (docs/CONSOLE.md). Each is a file in
+//! The console's journeys in a real browser, against `yunling dev` (docs/development/console.md). Each is a file in
 //! console/tests/journeys/; `cargo xtask test console` installs what it needs.
 
 #![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]

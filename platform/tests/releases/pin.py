@@ -1,4 +1,7 @@
-"""Pins a release: creates its fixtures and records its public surface. See docs/RELEASES.md."""
+"""Pins a release: creates its fixtures and records its public surface.
+
+See docs/development/releases.md.
+"""
 
 import argparse
 import json

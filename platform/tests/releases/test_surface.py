@@ -26,7 +26,10 @@ class Surface(unittest.TestCase):
         for release in releases():
             with self.subTest(release.name):
                 if missing := surface.missing(release, current()):
-                    self.fail("removed or changed (see docs/RELEASES.md):\n" + "\n".join(missing))
+                    self.fail(
+                        "removed or changed (see docs/development/releases.md):\n"
+                        + "\n".join(missing)
+                    )
 
 
 class Removals(unittest.TestCase):

@@ -8,7 +8,7 @@ use crate::receiver::{OK, Receiver};
 use crate::world::{Mailbox, World, until};
 
 const HOUR_MS: i64 = 3_600_000;
-/// The waits between attempts at an address that nobody listens on, seconds (docs/API-DESIGN.md).
+/// The waits between attempts at an address that nobody listens on, seconds (docs/reference/callbacks.md).
 const SCHEDULE_S: [i64; 10] = [1, 5, 300, 1_800, 7_200, 18_000, 36_000, 36_000, 86_400, 86_400];
 
 /// Time that goes from one thing that happens to the next.

@@ -1,5 +1,5 @@
 //! `cargo xtask bench`: measures the product, beside another engine where one is given. What is
-//! measured and how is told in docs/BENCHMARKS.md.
+//! measured and how is told in docs/development/benchmarks.md.
 
 mod agents;
 mod alone;

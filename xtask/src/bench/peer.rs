@@ -1,5 +1,5 @@
 //! Another engine under the same load, in the same run. Its folder brings the scripts: see
-//! docs/BENCHMARKS.md for what they have to be.
+//! docs/development/benchmarks.md for what they have to be.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};

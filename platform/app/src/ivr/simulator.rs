@@ -1,5 +1,5 @@
 //! Drives the live IVR state machine from a list of inputs. It does no I/O, and its clock is fixed.
-#![expect(missing_docs, reason = "docs/FLOWS.md describes inputs, states and events")]
+#![expect(missing_docs, reason = "docs/reference/flows.md describes inputs, states and events")]
 
 use std::sync::Arc;
 

@@ -1,5 +1,5 @@
 //! Historical queue and agent reports.
-#![expect(missing_docs, reason = "docs/REPORTS.md defines each figure")]
+#![expect(missing_docs, reason = "docs/reference/reports.md defines each figure")]
 
 pub mod agents;
 mod metrics;

@@ -1,5 +1,5 @@
 //! What an agent can do. CTI and the REST API share these names and parameters.
-#![expect(missing_docs, reason = "docs/CTI.md describes each operation")]
+#![expect(missing_docs, reason = "docs/reference/cti.md describes each operation")]
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};

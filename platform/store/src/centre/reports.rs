@@ -1,5 +1,5 @@
 //! Aggregates for queue and agent reports. Sums are cast because PostgreSQL widens them to NUMERIC.
-#![expect(missing_docs, reason = "docs/REPORTS.md defines each figure")]
+#![expect(missing_docs, reason = "docs/reference/reports.md defines each figure")]
 
 use std::collections::BTreeMap;
 use std::ops::Range;

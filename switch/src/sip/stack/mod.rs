@@ -21,7 +21,7 @@
 //!    phrase: we write messages ourselves ([`crate::sip::compose`]).
 //!
 //! What strangers may send is limited before any of it is parsed ([`flood`]); what the tortuous
-//! messages of RFC 4475 lead to is in docs/HOSTILE-INPUT.md.
+//! messages of RFC 4475 lead to is in docs/development/security.md.
 
 mod datagrams;
 mod flood;

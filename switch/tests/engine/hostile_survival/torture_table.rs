@@ -1,4 +1,4 @@
-//! The tortuous messages of RFC 4475 and what we do about each. docs/HOSTILE-INPUT.md shows this
+//! The tortuous messages of RFC 4475 and what we do about each. docs/development/security.md shows this
 //! table; a test keeps the two in step.
 
 /// What comes of a message that no call is concerned by.

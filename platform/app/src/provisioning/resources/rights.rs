@@ -1,5 +1,5 @@
 //! What in an account's own documents is the operator's: what costs money or lends a number. The table
-//! stands in docs/RESOURCES.md.
+//! stands in docs/reference/resources.md.
 
 use super::{Editor, ResourceView, family};
 use crate::config::documents::ResourceKind;
