@@ -24,11 +24,11 @@ pub(super) async fn look(app: &App, report: &mut Report) {
         }
     }
     if users::an_operator_can_sign_in(app) {
-        report.ok("operator", both!("已有可登录的平台管理员", "an operator can sign in"));
+        report.ok("operator", both!("已有可登录的平台运营账号", "an operator can sign in"));
     } else {
         report.warn(
             "operator",
-            both!("没有可登录控制台的平台管理员", "no operator can sign in to the console"),
+            both!("没有可登录控制台的平台运营账号", "no operator can sign in to the console"),
             both!("运行 yunling init 创建", "run yunling init to create one"),
         );
     }
