@@ -8,27 +8,27 @@ pub fn list_conversations(account_sid: &str, application_sid: &str) -> Request<C
     Request::new("GET", format!("/Accounts/{}/Applications/{}/ctc/Conversations", part(account_sid), part(application_sid)))
 }
 
-/// Connect two phones
+/// Start a click-to-call
 pub fn create_conversation(account_sid: &str, application_sid: &str, body: &NewConversation) -> Request<ConversationEnvelope> {
     Request::new("POST", format!("/Accounts/{}/Applications/{}/ctc/Conversations", part(account_sid), part(application_sid))).json(body)
 }
 
-/// Read a conversation
+/// Get a conversation
 pub fn read_conversation(account_sid: &str, application_sid: &str, conversation_sid: &str) -> Request<ConversationAnswer> {
     Request::new("GET", format!("/Accounts/{}/Applications/{}/ctc/Conversations/{}", part(account_sid), part(application_sid), part(conversation_sid)))
 }
 
-/// Cancel a conversation, or add a third party
+/// Cancel a conversation or add a third party
 pub fn act_on_conversation(account_sid: &str, application_sid: &str, conversation_sid: &str, body: &ConversationAction) -> Request<ConversationEnvelope> {
     Request::new("POST", format!("/Accounts/{}/Applications/{}/ctc/Conversations/{}", part(account_sid), part(application_sid), part(conversation_sid))).json(body)
 }
 
-/// Follow a conversation
+/// Stream a conversation's events
 pub fn follow_conversation(account_sid: &str, application_sid: &str, conversation_sid: &str) -> Request<ConversationEnvelope> {
     Request::new("GET", format!("/Accounts/{}/Applications/{}/ctc/Conversations/{}/events", part(account_sid), part(application_sid), part(conversation_sid)))
 }
 
-/// Send a voice notice to many numbers
+/// Send a batch voice notification
 pub fn create_batch_voice_notice(account_sid: &str, body: &BatchNoticeRequest) -> Request<Envelope> {
     Request::new("POST", format!("/Accounts/{}/BatchVoiceNotices", part(account_sid))).json(body)
 }
@@ -38,22 +38,22 @@ pub fn list_account_calls(account_sid: &str) -> Request<CallsAnswer> {
     Request::new("GET", format!("/Accounts/{}/Calls", part(account_sid)))
 }
 
-/// Read a call
+/// Get a call
 pub fn get_account_call(account_sid: &str, callid: &str) -> Request<CallAnswer> {
     Request::new("GET", format!("/Accounts/{}/Calls/{}", part(account_sid), part(callid)))
 }
 
-/// Send a voice captcha
+/// Send a voice verification code
 pub fn create_voice_captcha(account_sid: &str, body: &CaptchaRequest) -> Request<Envelope> {
     Request::new("POST", format!("/Accounts/{}/VoiceCaptchas", part(account_sid))).json(body)
 }
 
-/// Send a voice notice
+/// Send a voice notification
 pub fn create_voice_notice(account_sid: &str, body: &NoticeRequest) -> Request<Envelope> {
     Request::new("POST", format!("/Accounts/{}/VoiceNotices", part(account_sid))).json(body)
 }
 
-/// Read a voice notice
+/// Get a voice notification
 pub fn get_voice_notice(account_sid: &str, requestid: &str) -> Request<NoticeAnswer> {
     Request::new("GET", format!("/Accounts/{}/VoiceNotices/{}", part(account_sid), part(requestid)))
 }
@@ -63,12 +63,12 @@ pub fn list_accounts() -> Request<AccountResources> {
     Request::new("GET", "/api/v1/accounts".to_owned())
 }
 
-/// Make an account
+/// Create an account
 pub fn create_account(body: &AccountDocument) -> Request<AccountWritten> {
     Request::new("POST", "/api/v1/accounts".to_owned()).json(body)
 }
 
-/// Read a conversation's SIP messages as the operator
+/// Get a conversation's SIP trace as the operator
 pub fn get_account_conversation_sip(account_sid: &str, conversation_id: &str) -> Request<ConversationSip> {
     Request::new("GET", format!("/api/v1/accounts/{}/conversations/{}/sip", part(account_sid), part(conversation_id)))
 }
@@ -78,17 +78,17 @@ pub fn delete_account(account: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/accounts/{}", part(account)))
 }
 
-/// Read an account
+/// Get an account
 pub fn get_account(account: &str) -> Request<AccountResource> {
     Request::new("GET", format!("/api/v1/accounts/{}", part(account)))
 }
 
-/// Make or change an account
+/// Create or update an account
 pub fn put_account(account: &str, body: &AccountDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/accounts/{}", part(account))).json(body)
 }
 
-/// Take an account out of its file set
+/// Detach an account from its file set
 pub fn detach_account(account: &str) -> Request<AccountResource> {
     Request::new("POST", format!("/api/v1/accounts/{}/detach", part(account)))
 }
@@ -113,17 +113,17 @@ pub fn delete_agent(agent_number: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/agents/{}", part(agent_number)))
 }
 
-/// Read an agent
+/// Get an agent
 pub fn get_agent(agent_number: &str) -> Request<AgentResource> {
     Request::new("GET", format!("/api/v1/agents/{}", part(agent_number)))
 }
 
-/// Make or change an agent
+/// Create or update an agent
 pub fn put_agent(agent_number: &str, body: &AgentDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/agents/{}", part(agent_number))).json(body)
 }
 
-/// Take an agent out of its file set
+/// Detach an agent from its file set
 pub fn detach_agent(agent_number: &str) -> Request<AgentResource> {
     Request::new("POST", format!("/api/v1/agents/{}/detach", part(agent_number)))
 }
@@ -138,7 +138,7 @@ pub fn list_api_keys() -> Request<ApiKeyList> {
     Request::new("GET", "/api/v1/api-keys".to_owned())
 }
 
-/// Mint an API key
+/// Create an API key
 pub fn mint_api_key(body: &NewApiKey) -> Request<MintedApiKey> {
     Request::new("POST", "/api/v1/api-keys".to_owned()).json(body)
 }
@@ -153,7 +153,7 @@ pub fn list_applications() -> Request<ApplicationResources> {
     Request::new("GET", "/api/v1/applications".to_owned())
 }
 
-/// Make an application
+/// Create an application
 pub fn create_application(body: &ApplicationDocument) -> Request<ApplicationWritten> {
     Request::new("POST", "/api/v1/applications".to_owned()).json(body)
 }
@@ -163,62 +163,62 @@ pub fn delete_application(appid: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/applications/{}", part(appid)))
 }
 
-/// Read an application
+/// Get an application
 pub fn get_application(appid: &str) -> Request<ApplicationResource> {
     Request::new("GET", format!("/api/v1/applications/{}", part(appid)))
 }
 
-/// Make or change an application
+/// Create or update an application
 pub fn put_application(appid: &str, body: &ApplicationDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/applications/{}", part(appid))).json(body)
 }
 
-/// Take an application out of its file set
+/// Detach an application from its file set
 pub fn detach_application(appid: &str) -> Request<ApplicationResource> {
     Request::new("POST", format!("/api/v1/applications/{}/detach", part(appid)))
 }
 
-/// List recordings
+/// List audio files
 pub fn list_media(appid: &str) -> Request<MediaPage> {
     Request::new("GET", format!("/api/v1/applications/{}/media", part(appid)))
 }
 
-/// Delete a recording
+/// Delete an audio file
 pub fn delete_media(appid: &str, media_name: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/applications/{}/media/{}", part(appid), part(media_name)))
 }
 
-/// Read a recording's facts
+/// Get an audio file
 pub fn get_media(appid: &str, media_name: &str) -> Request<Media> {
     Request::new("GET", format!("/api/v1/applications/{}/media/{}", part(appid), part(media_name)))
 }
 
-/// Upload a recording
+/// Upload an audio file
 pub fn upload_media(appid: &str, media_name: &str) -> Request<Media> {
     Request::new("PUT", format!("/api/v1/applications/{}/media/{}", part(appid), part(media_name)))
 }
 
-/// Download a recording
+/// Download an audio file
 pub fn download_media(appid: &str, media_name: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/applications/{}/media/{}/original", part(appid), part(media_name)))
 }
 
-/// Listen to a recording
+/// Play an audio file
 pub fn preview_media(appid: &str, media_name: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/applications/{}/media/{}/preview.wav", part(appid), part(media_name)))
 }
 
-/// Retire an application's old webhook secret
+/// Retire the old signing secret
 pub fn retire_webhook_secret(appid: &str) -> Request<()> {
     Request::new("POST", format!("/api/v1/applications/{}/webhook-secret/retire", part(appid)))
 }
 
-/// Rotate an application's webhook secret
+/// Rotate a signing secret
 pub fn rotate_webhook_secret(appid: &str) -> Request<RotatedSecret> {
     Request::new("POST", format!("/api/v1/applications/{}/webhook-secret/rotate", part(appid)))
 }
 
-/// Mint a browser token
+/// Create a browser token
 pub fn mint_browser_token(application_sid: &str, body: &NewBrowserToken) -> Request<BrowserToken> {
     Request::new("POST", format!("/api/v1/applications/{}/browser-tokens", part(application_sid))).json(body)
 }
@@ -228,7 +228,7 @@ pub fn apply(body: &ApplyRequest) -> Request<ApplyAnswer> {
     Request::new("POST", "/api/v1/apply".to_owned()).json(body)
 }
 
-/// List changes
+/// List audit log entries
 pub fn list_audit() -> Request<AuditPage> {
     Request::new("GET", "/api/v1/audit".to_owned())
 }
@@ -238,7 +238,7 @@ pub fn list_batches() -> Request<BatchPage> {
     Request::new("GET", "/api/v1/batches".to_owned())
 }
 
-/// Read a batch
+/// Get a batch
 pub fn get_batch(batch_id: &str) -> Request<Batch> {
     Request::new("GET", format!("/api/v1/batches/{}", part(batch_id)))
 }
@@ -263,42 +263,42 @@ pub fn list_callback_deliveries() -> Request<DeliveryPage> {
     Request::new("GET", "/api/v1/callback-deliveries".to_owned())
 }
 
-/// Send a range of callbacks again
+/// Resend callbacks in bulk
 pub fn resend_callback_deliveries(body: &ResendRequest) -> Request<Resent> {
     Request::new("POST", "/api/v1/callback-deliveries/resend".to_owned()).json(body)
 }
 
-/// Read a callback delivery
+/// Get a callback delivery
 pub fn get_callback_delivery(delivery_id: &str) -> Request<CallbackDelivery> {
     Request::new("GET", format!("/api/v1/callback-deliveries/{}", part(delivery_id)))
 }
 
-/// Send a callback again
+/// Resend a callback
 pub fn resend_callback_delivery(delivery_id: &str) -> Request<Resent> {
     Request::new("POST", format!("/api/v1/callback-deliveries/{}/resend", part(delivery_id)))
 }
 
-/// List pools of caller IDs
+/// List caller ID pools
 pub fn list_caller_id_pools() -> Request<CallerIdPoolResources> {
     Request::new("GET", "/api/v1/caller-id-pools".to_owned())
 }
 
-/// Delete a pool of caller IDs
+/// Delete a caller ID pool
 pub fn delete_caller_id_pool(pool: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/caller-id-pools/{}", part(pool)))
 }
 
-/// Read a pool of caller IDs
+/// Get a caller ID pool
 pub fn get_caller_id_pool(pool: &str) -> Request<CallerIdPoolResource> {
     Request::new("GET", format!("/api/v1/caller-id-pools/{}", part(pool)))
 }
 
-/// Make or change a pool of caller IDs
+/// Create or update a caller ID pool
 pub fn put_caller_id_pool(pool: &str, body: &CallerIdPoolDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/caller-id-pools/{}", part(pool))).json(body)
 }
 
-/// Take a pool of caller IDs out of its file set
+/// Detach a caller ID pool from its file set
 pub fn detach_caller_id_pool(pool: &str) -> Request<CallerIdPoolResource> {
     Request::new("POST", format!("/api/v1/caller-id-pools/{}/detach", part(pool)))
 }
@@ -313,17 +313,17 @@ pub fn delete_caller_id(caller_id: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/caller-ids/{}", part(caller_id)))
 }
 
-/// Read a caller ID
+/// Get a caller ID
 pub fn get_caller_id(caller_id: &str) -> Request<CallerIdResource> {
     Request::new("GET", format!("/api/v1/caller-ids/{}", part(caller_id)))
 }
 
-/// Make or change a caller ID
+/// Create or update a caller ID
 pub fn put_caller_id(caller_id: &str, body: &CallerIdDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/caller-ids/{}", part(caller_id))).json(body)
 }
 
-/// Take a caller ID out of its file set
+/// Detach a caller ID from its file set
 pub fn detach_caller_id(caller_id: &str) -> Request<CallerIdResource> {
     Request::new("POST", format!("/api/v1/caller-ids/{}/detach", part(caller_id)))
 }
@@ -333,7 +333,7 @@ pub fn list_calls() -> Request<CallPage> {
     Request::new("GET", "/api/v1/calls".to_owned())
 }
 
-/// Read a call record
+/// Get a call record
 pub fn get_call(call_id: &str) -> Request<Call> {
     Request::new("GET", format!("/api/v1/calls/{}", part(call_id)))
 }
@@ -343,17 +343,17 @@ pub fn list_campaigns() -> Request<CampaignPage> {
     Request::new("GET", "/api/v1/campaigns".to_owned())
 }
 
-/// Make a campaign
+/// Create a campaign
 pub fn create_campaign(body: &NewCampaign) -> Request<Campaign> {
     Request::new("POST", "/api/v1/campaigns".to_owned()).json(body)
 }
 
-/// Read a campaign
+/// Get a campaign
 pub fn get_campaign(campaign_id: &str) -> Request<Campaign> {
     Request::new("GET", format!("/api/v1/campaigns/{}", part(campaign_id)))
 }
 
-/// Change a campaign
+/// Update a campaign
 pub fn change_campaign(campaign_id: &str, body: &NewCampaign) -> Request<Campaign> {
     Request::new("PUT", format!("/api/v1/campaigns/{}", part(campaign_id))).json(body)
 }
@@ -368,12 +368,12 @@ pub fn list_campaign_numbers(campaign_id: &str) -> Request<CampaignNumberPage> {
     Request::new("GET", format!("/api/v1/campaigns/{}/numbers", part(campaign_id)))
 }
 
-/// Add to a campaign's list
+/// Add to a contact list
 pub fn add_campaign_numbers(campaign_id: &str) -> Request<UploadedList> {
     Request::new("POST", format!("/api/v1/campaigns/{}/numbers", part(campaign_id)))
 }
 
-/// Upload a campaign's list
+/// Upload a contact list
 pub fn upload_campaign_numbers(campaign_id: &str) -> Request<UploadedList> {
     Request::new("PUT", format!("/api/v1/campaigns/{}/numbers", part(campaign_id)))
 }
@@ -383,7 +383,7 @@ pub fn download_campaign_numbers(campaign_id: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/campaigns/{}/numbers.csv", part(campaign_id)))
 }
 
-/// Preview a campaign's list
+/// Preview a contact list
 pub fn preview_campaign_numbers(campaign_id: &str) -> Request<ListPreview> {
     Request::new("POST", format!("/api/v1/campaigns/{}/numbers/preview", part(campaign_id)))
 }
@@ -393,22 +393,22 @@ pub fn pause_campaign(campaign_id: &str) -> Request<Campaign> {
     Request::new("POST", format!("/api/v1/campaigns/{}/pause", part(campaign_id)))
 }
 
-/// Try a campaign dry
+/// Dry-run a campaign
 pub fn plan_campaign(campaign_id: &str) -> Request<CampaignPlan> {
     Request::new("GET", format!("/api/v1/campaigns/{}/plan", part(campaign_id)))
 }
 
-/// Download the rows that were not taken
+/// Download rejected rows
 pub fn download_campaign_rejected(campaign_id: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/campaigns/{}/rejected.csv", part(campaign_id)))
 }
 
-/// Read a campaign's report
+/// Get a campaign report
 pub fn get_campaign_report(campaign_id: &str) -> Request<CampaignReport> {
     Request::new("GET", format!("/api/v1/campaigns/{}/report", part(campaign_id)))
 }
 
-/// Download a campaign's report
+/// Download a campaign report
 pub fn download_campaign_report(campaign_id: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/campaigns/{}/report.csv", part(campaign_id)))
 }
@@ -423,17 +423,17 @@ pub fn start_campaign(campaign_id: &str) -> Request<Campaign> {
     Request::new("POST", format!("/api/v1/campaigns/{}/start", part(campaign_id)))
 }
 
-/// List schedules of exports
+/// List export schedules
 pub fn list_cdr_export_schedules() -> Request<CdrExportSchedules> {
     Request::new("GET", "/api/v1/cdr-export-schedules".to_owned())
 }
 
-/// Schedule exports
+/// Create an export schedule
 pub fn create_cdr_export_schedule(body: &CdrExportScheduleOrder) -> Request<CdrExportSchedule> {
     Request::new("POST", "/api/v1/cdr-export-schedules".to_owned()).json(body)
 }
 
-/// Delete a schedule of exports
+/// Delete an export schedule
 pub fn delete_cdr_export_schedule(schedule_id: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/cdr-export-schedules/{}", part(schedule_id)))
 }
@@ -443,12 +443,12 @@ pub fn list_cdr_exports() -> Request<CdrExportPage> {
     Request::new("GET", "/api/v1/cdr-exports".to_owned())
 }
 
-/// Export call detail records
+/// Export CDRs
 pub fn create_cdr_export(body: &CdrExportOrder) -> Request<CdrExport> {
     Request::new("POST", "/api/v1/cdr-exports".to_owned()).json(body)
 }
 
-/// Read an export
+/// Get an export
 pub fn get_cdr_export(export_id: &str) -> Request<CdrExport> {
     Request::new("GET", format!("/api/v1/cdr-exports/{}", part(export_id)))
 }
@@ -463,52 +463,52 @@ pub fn get_cdr_export_file(export_id: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/cdr-exports/{}/file", part(export_id)))
 }
 
-/// Search call detail records
+/// Search CDRs
 pub fn list_cdrs() -> Request<CdrPage> {
     Request::new("GET", "/api/v1/cdrs".to_owned())
 }
 
-/// Push call detail records again
+/// Resend CDRs in bulk
 pub fn push_cdrs(body: &CdrPush) -> Request<CdrPushed> {
     Request::new("POST", "/api/v1/cdrs/push".to_owned()).json(body)
 }
 
-/// Read a call detail record
+/// Get a CDR
 pub fn get_cdr(cdr_id: &str) -> Request<CallDetailRecord> {
     Request::new("GET", format!("/api/v1/cdrs/{}", part(cdr_id)))
 }
 
-/// Push a call detail record again
+/// Resend a CDR
 pub fn push_cdr(cdr_id: &str) -> Request<CdrPushed> {
     Request::new("POST", format!("/api/v1/cdrs/{}/push", part(cdr_id)))
 }
 
-/// Read a conversation's events
+/// Get a conversation's events
 pub fn get_conversation(conversation_id: &str) -> Request<Conversation> {
     Request::new("GET", format!("/api/v1/conversations/{}", part(conversation_id)))
 }
 
-/// Follow a conversation
+/// Stream a conversation's timeline
 pub fn follow_timeline(conversation_id: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/conversations/{}/events", part(conversation_id)))
 }
 
-/// Read a conversation's SIP messages
+/// Get a conversation's SIP trace
 pub fn get_conversation_sip(conversation_id: &str) -> Request<ConversationSip> {
     Request::new("GET", format!("/api/v1/conversations/{}/sip", part(conversation_id)))
 }
 
-/// Read a conversation's timeline
+/// Get a conversation's timeline
 pub fn get_timeline(conversation_id: &str) -> Request<ConversationTimeline> {
     Request::new("GET", format!("/api/v1/conversations/{}/timeline", part(conversation_id)))
 }
 
-/// List numbers not to be called
+/// List do-not-call numbers
 pub fn list_do_not_call() -> Request<DoNotCallPage> {
     Request::new("GET", "/api/v1/do-not-call".to_owned())
 }
 
-/// Add a number not to be called
+/// Add a do-not-call number
 pub fn add_do_not_call(body: &NewDoNotCall) -> Request<AddedDoNotCall> {
     Request::new("POST", "/api/v1/do-not-call".to_owned()).json(body)
 }
@@ -518,12 +518,12 @@ pub fn preview_do_not_call() -> Request<ListPreview> {
     Request::new("POST", "/api/v1/do-not-call/preview".to_owned())
 }
 
-/// Upload numbers not to be called
+/// Upload do-not-call numbers
 pub fn upload_do_not_call() -> Request<UploadedDoNotCall> {
     Request::new("POST", "/api/v1/do-not-call/upload".to_owned())
 }
 
-/// Remove a number not to be called
+/// Remove a do-not-call number
 pub fn remove_do_not_call(number: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/do-not-call/{}", part(number)))
 }
@@ -548,17 +548,17 @@ pub fn delete_flow(flow: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/flows/{}", part(flow)))
 }
 
-/// Read a flow
+/// Get a flow
 pub fn get_flow(flow: &str) -> Request<FlowResource> {
     Request::new("GET", format!("/api/v1/flows/{}", part(flow)))
 }
 
-/// Make or change a flow
+/// Create or update a flow
 pub fn put_flow(flow: &str, body: &FlowDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/flows/{}", part(flow))).json(body)
 }
 
-/// Take a flow out of its file set
+/// Detach a flow from its file set
 pub fn detach_flow(flow: &str) -> Request<FlowResource> {
     Request::new("POST", format!("/api/v1/flows/{}/detach", part(flow)))
 }
@@ -583,17 +583,17 @@ pub fn delete_inbound_number(inbound_number: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/inbound-numbers/{}", part(inbound_number)))
 }
 
-/// Read an inbound number
+/// Get an inbound number
 pub fn get_inbound_number(inbound_number: &str) -> Request<InboundNumberResource> {
     Request::new("GET", format!("/api/v1/inbound-numbers/{}", part(inbound_number)))
 }
 
-/// Make or change an inbound number
+/// Create or update an inbound number
 pub fn put_inbound_number(inbound_number: &str, body: &InboundNumberDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/inbound-numbers/{}", part(inbound_number))).json(body)
 }
 
-/// Take an inbound number out of its file set
+/// Detach an inbound number from its file set
 pub fn detach_inbound_number(inbound_number: &str) -> Request<InboundNumberResource> {
     Request::new("POST", format!("/api/v1/inbound-numbers/{}/detach", part(inbound_number)))
 }
@@ -613,17 +613,17 @@ pub fn accept_link(body: &Acceptance) -> Request<SignedIn> {
     Request::new("POST", "/api/v1/invitations/accept".to_owned()).json(body)
 }
 
-/// Look at a link
+/// Inspect a link
 pub fn look_at_link(body: &LinkToken) -> Request<Link> {
     Request::new("POST", "/api/v1/invitations/look".to_owned()).json(body)
 }
 
-/// Withdraw an invitation
+/// Revoke an invitation
 pub fn withdraw_invitation(invitation_id: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/invitations/{}", part(invitation_id)))
 }
 
-/// List queues of background work
+/// List job queues
 pub fn list_jobs() -> Request<JobQueues> {
     Request::new("GET", "/api/v1/jobs".to_owned())
 }
@@ -638,7 +638,7 @@ pub fn delete_dead_letter(dead_letter_id: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/jobs/dead-letters/{}", part(dead_letter_id)))
 }
 
-/// Run a dead letter again
+/// Retry a dead letter
 pub fn run_dead_letter(dead_letter_id: &str) -> Request<()> {
     Request::new("POST", format!("/api/v1/jobs/dead-letters/{}/run", part(dead_letter_id)))
 }
@@ -658,7 +658,7 @@ pub fn list_live_conversations() -> Request<LiveConversations> {
     Request::new("GET", "/api/v1/live-conversations".to_owned())
 }
 
-/// Read who you are
+/// Get the current user
 pub fn get_me() -> Request<Me> {
     Request::new("GET", "/api/v1/me".to_owned())
 }
@@ -673,72 +673,72 @@ pub fn change_my_password(body: &NewPassword) -> Request<()> {
     Request::new("PUT", "/api/v1/me/password".to_owned()).json(body)
 }
 
-/// Remove the second factor
+/// Turn off two-factor authentication
 pub fn remove_second_factor(body: &OwnPassword) -> Request<()> {
     Request::new("DELETE", "/api/v1/me/second-factor".to_owned()).json(body)
 }
 
-/// Begin a second factor
+/// Set up two-factor authentication
 pub fn begin_second_factor(body: &OwnPassword) -> Request<SecondFactor> {
     Request::new("POST", "/api/v1/me/second-factor".to_owned()).json(body)
 }
 
-/// Confirm the second factor
+/// Confirm two-factor authentication
 pub fn confirm_second_factor(body: &FirstCode) -> Request<RecoveryCodes> {
     Request::new("POST", "/api/v1/me/second-factor/confirm".to_owned()).json(body)
 }
 
-/// List recordings' documents
+/// List audio file documents
 pub fn list_media_documents() -> Request<MediaResources> {
     Request::new("GET", "/api/v1/media-documents".to_owned())
 }
 
-/// Read a recording's document
+/// Get an audio file document
 pub fn get_media_document(recording: &str) -> Request<MediaResource> {
     Request::new("GET", format!("/api/v1/media-documents/{}", part(recording)))
 }
 
-/// Make or change a recording's document
+/// Create or update an audio file document
 pub fn put_media_document(recording: &str, body: &MediaDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/media-documents/{}", part(recording))).json(body)
 }
 
-/// Take a recording's document out of its file set
+/// Detach an audio file document from its file set
 pub fn detach_media_document(recording: &str) -> Request<MediaResource> {
     Request::new("POST", format!("/api/v1/media-documents/{}/detach", part(recording)))
 }
 
-/// Come back from a provider
+/// Complete single sign-on
 pub fn finish_oidc(name: &str) -> Request<()> {
     Request::new("GET", format!("/api/v1/oidc/{}/callback", part(name)))
 }
 
-/// Sign in by a provider
+/// Start single sign-on
 pub fn start_oidc(name: &str) -> Request<()> {
     Request::new("GET", format!("/api/v1/oidc/{}/start", part(name)))
 }
 
-/// Remove an operator's second factor
+/// Reset an operator's two-factor authentication
 pub fn remove_operator_second_factor(email: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/operators/{}/second-factor", part(email)))
 }
 
-/// Read the overview
+/// Get the account overview
 pub fn get_overview() -> Request<Overview> {
     Request::new("GET", "/api/v1/overview".to_owned())
 }
 
-/// Ask for a link to set another password
+/// Request a password reset
 pub fn request_password_reset(body: &ForgottenPassword) -> Request<()> {
     Request::new("POST", "/api/v1/password-resets".to_owned()).json(body)
 }
 
-/// Read the limits in force
+/// Get effective limits
 pub fn get_policy() -> Request<Policy> {
     Request::new("GET", "/api/v1/policy".to_owned())
 }
 
-/// List the prompt packs
+/// List prompt packs
 pub fn list_prompt_packs() -> Request<PromptPacks> {
     Request::new("GET", "/api/v1/prompt-packs".to_owned())
 }
@@ -768,17 +768,17 @@ pub fn delete_queue(queue: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/queues/{}", part(queue)))
 }
 
-/// Read a queue
+/// Get a queue
 pub fn get_queue(queue: &str) -> Request<QueueResource> {
     Request::new("GET", format!("/api/v1/queues/{}", part(queue)))
 }
 
-/// Make or change a queue
+/// Create or update a queue
 pub fn put_queue(queue: &str, body: &QueueDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/queues/{}", part(queue))).json(body)
 }
 
-/// Take a queue out of its file set
+/// Detach a queue from its file set
 pub fn detach_queue(queue: &str) -> Request<QueueResource> {
     Request::new("POST", format!("/api/v1/queues/{}/detach", part(queue)))
 }
@@ -788,12 +788,12 @@ pub fn list_recordings() -> Request<RecordingPage> {
     Request::new("GET", "/api/v1/recordings".to_owned())
 }
 
-/// Read what is known of a recording
+/// Get a recording
 pub fn get_recording(recording_id: &str) -> Request<Recording> {
     Request::new("GET", format!("/api/v1/recordings/{}", part(recording_id)))
 }
 
-/// Listen to a recording
+/// Download a recording
 pub fn get_recording_audio(recording_id: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/recordings/{}/audio", part(recording_id)))
 }
@@ -818,7 +818,7 @@ pub fn download_queue_report() -> Request<Raw> {
     Request::new("GET", "/api/v1/reports/queues.csv".to_owned())
 }
 
-/// List requests
+/// List API requests
 pub fn list_requests() -> Request<LoggedRequestPage> {
     Request::new("GET", "/api/v1/requests".to_owned())
 }
@@ -833,17 +833,17 @@ pub fn delete_route(prefix: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/routes/{}", part(prefix)))
 }
 
-/// Read a route
+/// Get a route
 pub fn get_route(prefix: &str) -> Request<RouteResource> {
     Request::new("GET", format!("/api/v1/routes/{}", part(prefix)))
 }
 
-/// Make or change a route
+/// Create or update a route
 pub fn put_route(prefix: &str, body: &RouteDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/routes/{}", part(prefix))).json(body)
 }
 
-/// Take a route out of its file set
+/// Detach a route from its file set
 pub fn detach_route(prefix: &str) -> Request<RouteResource> {
     Request::new("POST", format!("/api/v1/routes/{}/detach", part(prefix)))
 }
@@ -858,17 +858,17 @@ pub fn delete_schedule(schedule: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/schedules/{}", part(schedule)))
 }
 
-/// Read a schedule
+/// Get a schedule
 pub fn get_schedule(schedule: &str) -> Request<ScheduleResource> {
     Request::new("GET", format!("/api/v1/schedules/{}", part(schedule)))
 }
 
-/// Make or change a schedule
+/// Create or update a schedule
 pub fn put_schedule(schedule: &str, body: &ScheduleDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/schedules/{}", part(schedule))).json(body)
 }
 
-/// Take a schedule out of its file set
+/// Detach a schedule from its file set
 pub fn detach_schedule(schedule: &str) -> Request<ScheduleResource> {
     Request::new("POST", format!("/api/v1/schedules/{}/detach", part(schedule)))
 }
@@ -893,7 +893,7 @@ pub fn end_session(session_id: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/sessions/{}", part(session_id)))
 }
 
-/// List the ways to sign in
+/// List sign-in options
 pub fn get_sign_in_options() -> Request<SignInOptions> {
     Request::new("GET", "/api/v1/sign-in-options".to_owned())
 }
@@ -903,7 +903,7 @@ pub fn list_sub_accounts() -> Request<AccountResources> {
     Request::new("GET", "/api/v1/sub-accounts".to_owned())
 }
 
-/// Make a sub-account
+/// Create a sub-account
 pub fn create_sub_account(body: &AccountDocument) -> Request<AccountWritten> {
     Request::new("POST", "/api/v1/sub-accounts".to_owned()).json(body)
 }
@@ -913,57 +913,57 @@ pub fn delete_sub_account(sub_account: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/sub-accounts/{}", part(sub_account)))
 }
 
-/// Read a sub-account
+/// Get a sub-account
 pub fn get_sub_account(sub_account: &str) -> Request<AccountResource> {
     Request::new("GET", format!("/api/v1/sub-accounts/{}", part(sub_account)))
 }
 
-/// Make or change a sub-account
+/// Create or update a sub-account
 pub fn put_sub_account(sub_account: &str, body: &AccountDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/sub-accounts/{}", part(sub_account))).json(body)
 }
 
-/// Take a sub-account out of its file set
+/// Detach a sub-account from its file set
 pub fn detach_sub_account(sub_account: &str) -> Request<AccountResource> {
     Request::new("POST", format!("/api/v1/sub-accounts/{}/detach", part(sub_account)))
 }
 
-/// Read the system's status
+/// Get the system status
 pub fn get_system() -> Request<SystemStatus> {
     Request::new("GET", "/api/v1/system".to_owned())
 }
 
-/// List changes as the operator
+/// List audit log entries as the operator
 pub fn list_system_audit() -> Request<AuditPage> {
     Request::new("GET", "/api/v1/system/audit".to_owned())
 }
 
-/// Rotate the account's token
+/// Rotate the account token
 pub fn rotate_account_token() -> Request<RotatedToken> {
     Request::new("POST", "/api/v1/token/rotate".to_owned())
 }
 
-/// List trunks' documents
+/// List trunk documents
 pub fn list_trunk_documents() -> Request<TrunkResources> {
     Request::new("GET", "/api/v1/trunk-documents".to_owned())
 }
 
-/// Delete a trunk's document
+/// Delete a trunk document
 pub fn delete_trunk_document(trunk: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/trunk-documents/{}", part(trunk)))
 }
 
-/// Read a trunk's document
+/// Get a trunk document
 pub fn get_trunk_document(trunk: &str) -> Request<TrunkResource> {
     Request::new("GET", format!("/api/v1/trunk-documents/{}", part(trunk)))
 }
 
-/// Make or change a trunk's document
+/// Create or update a trunk document
 pub fn put_trunk_document(trunk: &str, body: &TrunkDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/trunk-documents/{}", part(trunk))).json(body)
 }
 
-/// Take a trunk's document out of its file set
+/// Detach a trunk document from its file set
 pub fn detach_trunk_document(trunk: &str) -> Request<TrunkResource> {
     Request::new("POST", format!("/api/v1/trunk-documents/{}/detach", part(trunk)))
 }
@@ -973,7 +973,7 @@ pub fn list_trunks() -> Request<TrunkList> {
     Request::new("GET", "/api/v1/trunks".to_owned())
 }
 
-/// Read a trunk
+/// Get a trunk
 pub fn get_trunk(name: &str) -> Request<Trunk> {
     Request::new("GET", format!("/api/v1/trunks/{}", part(name)))
 }
@@ -988,22 +988,22 @@ pub fn resume_trunk(name: &str) -> Request<Trunk> {
     Request::new("POST", format!("/api/v1/trunks/{}/resume", part(name)))
 }
 
-/// List users' documents
+/// List user documents
 pub fn list_user_documents() -> Request<UserResources> {
     Request::new("GET", "/api/v1/user-documents".to_owned())
 }
 
-/// Read a user's document
+/// Get a user document
 pub fn get_user_document(email: &str) -> Request<UserResource> {
     Request::new("GET", format!("/api/v1/user-documents/{}", part(email)))
 }
 
-/// Make or change a user's document
+/// Create or update a user document
 pub fn put_user_document(email: &str, body: &UserDocument) -> Request<serde_json::Value> {
     Request::new("PUT", format!("/api/v1/user-documents/{}", part(email))).json(body)
 }
 
-/// Take a user's document out of its file set
+/// Detach a user document from its file set
 pub fn detach_user_document(email: &str) -> Request<UserResource> {
     Request::new("POST", format!("/api/v1/user-documents/{}/detach", part(email)))
 }
@@ -1013,22 +1013,22 @@ pub fn list_users() -> Request<UserList> {
     Request::new("GET", "/api/v1/users".to_owned())
 }
 
-/// Remove a user
+/// Delete a user
 pub fn remove_user(email: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/users/{}", part(email)))
 }
 
-/// Change a user
+/// Update a user
 pub fn change_user(email: &str, body: &UserChange) -> Request<()> {
     Request::new("PATCH", format!("/api/v1/users/{}", part(email))).json(body)
 }
 
-/// Make a link to set another password
+/// Create a password reset link
 pub fn reset_user_password(email: &str) -> Request<PasswordReset> {
     Request::new("POST", format!("/api/v1/users/{}/password-reset", part(email)))
 }
 
-/// Remove a user's second factor
+/// Reset a user's two-factor authentication
 pub fn remove_user_second_factor(email: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/users/{}/second-factor", part(email)))
 }

@@ -2,19 +2,19 @@
 
 use serde::{Deserialize, Serialize};
 
-/// What whoever holds a link chooses.
+/// The details submitted by a link's recipient.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Acceptance {
-    /// The code of their second factor, where they have one already.
+    /// The two-factor code, if the user has two-factor authentication.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub code: Option<String>,
-    /// How they are called.
+    /// The user's display name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// Their password from now on, 8 to 256 characters.
+    /// The new password, 8 to 256 characters.
     pub password: String,
-    /// What stands behind `#token=`.
+    /// The value after `#token=` in the link.
     pub token: String,
 }
 
@@ -27,31 +27,31 @@ pub struct AcceptedQueueCall {
     pub conversation_sid: String,
 }
 
-/// A tenant. Only `sid` must be given; a token is minted where none is.
+/// A tenant. Only `sid` is required. A token is generated if none is given.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AccountDocument {
-    /// How long its call records are kept, days, and what tells of their conversations; absent: for ever. Recordings have a time of their own.
+    /// Retention of call records and conversation data, in days. Default: unlimited. Recordings have their own retention period.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cdr_keep_days: Option<i64>,
-    /// Its limits; absent: none of its own.
+    /// The account's limits. Default: no account-level limits.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limits: Option<LimitsDocument>,
-    /// For people.
+    /// A display name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// The account of which it is a sub-account: that one's owners act in it too.
+    /// The parent account, whose owners can also act in this sub-account.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub parent: Option<String>,
-    /// Its AccountSid.
+    /// The AccountSid.
     pub sid: String,
-    /// Whether it may do anything; absent: active.
+    /// The account status. Default: active.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status: Option<String>,
-    /// Its first AccountToken; stored hashed. A later change here does nothing.
+    /// The initial AccountToken, stored hashed. Later changes to this field are ignored.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub token: Option<serde_json::Value>,
-    /// The zone of its stamps; absent: the node's.
+    /// The time zone of the account's timestamps. Default: the node's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub zone: Option<String>,
 }
@@ -68,22 +68,22 @@ pub struct AccountName {
 #[serde(default)]
 pub struct AccountResource {
     pub document: AccountDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AccountResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<AccountResource>,
@@ -92,37 +92,37 @@ pub struct AccountResources {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AccountWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: AccountResource,
 }
 
-/// Calls a third party into a conversation of two.
+/// Adds a third party to a two-party conversation.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AddCall {
     /// The third party's number.
     pub callee: String,
-    /// The line number that it sees.
+    /// The caller ID shown to the third party.
     #[serde(rename = "calleeCli", skip_serializing_if = "Option::is_none")]
     pub callee_cli: Option<String>,
     /// Addition: the name of a caller-ID pool, instead of `calleeCli`.
     #[serde(rename = "calleeCliPool", skip_serializing_if = "Option::is_none")]
     pub callee_cli_pool: Option<String>,
-    /// What the third party alone hears after it has answered.
+    /// The audio played only to the third party after answering.
     #[serde(rename = "calleeVoice", skip_serializing_if = "Option::is_none")]
     pub callee_voice: Option<String>,
-    /// What the caller alone hears meanwhile.
+    /// The audio played only to the caller during `calleeVoice`.
     #[serde(rename = "callerVoice", skip_serializing_if = "Option::is_none")]
     pub caller_voice: Option<String>,
     /// As in click2call.
     #[serde(rename = "failVoice", skip_serializing_if = "Option::is_none")]
     pub fail_voice: Option<String>,
-    /// What the caller hears before the third party is called.
+    /// The audio played to the caller before the third party is dialled.
     #[serde(rename = "greetVoice", skip_serializing_if = "Option::is_none")]
     pub greet_voice: Option<String>,
-    /// Whether a recording is started where none runs.
+    /// Whether to start recording, if the call is not already being recorded.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
     /// As in click2call.
@@ -131,16 +131,16 @@ pub struct AddCall {
     /// As in click2call.
     #[serde(rename = "ringbackVoice", skip_serializing_if = "Option::is_none")]
     pub ringback_voice: Option<String>,
-    /// How long the third party may ring, seconds, at most 600; absent or 0: 120.
+    /// The third party's ring timeout in seconds, at most 600. Omit it or send 0 for 120.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timeout: Option<String>,
 }
 
-/// That a number is on the list.
+/// The result of adding a number.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AddedDoNotCall {
-    /// False where it was there before.
+    /// False if the number was already listed.
     pub added: bool,
 }
 
@@ -199,49 +199,49 @@ pub struct AgentActionResult {
     pub conversation_sid: Option<String>,
 }
 
-/// Somebody who talks to callers.
+/// A contact centre agent.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AgentDocument {
-    /// The applications that he works for; absent: all of the account's.
+    /// The applications that the agent works for. Default: all.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub applications: Option<Vec<String>>,
-    /// Whether his telephone answers by itself, after a tone; absent: it rings.
+    /// Whether the phone answers automatically after a tone. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub auto_answer: Option<bool>,
-    /// The caller ID that callees see when he calls; absent: the application's first.
+    /// The caller ID for the agent's outbound calls. Default: the application's first.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caller_id: Option<String>,
     /// A pool to choose the caller ID from. Takes precedence over `caller_id`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caller_id_pool: Option<String>,
-    /// For people.
+    /// A display name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// `agentNo`: by which colleagues reach him, and he signs in.
+    /// The agent number (`agentNo`), used for sign-in and internal calls.
     pub number: String,
-    /// What he signs in with at the telephone bar (`pwd`); stored hashed.
+    /// The phone bar password (`pwd`), stored hashed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub password: Option<serde_json::Value>,
-    /// Where his calls ring where he does not say at the sign-in; absent: in the browser.
+    /// The phone to use if none is chosen at sign-in. Default: the browser.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub phone: Option<String>,
-    /// His plain telephone, mobile or landline. Calls to it cost what any call does.
+    /// The agent's PSTN phone, mobile or landline. Calls to it are ordinary chargeable calls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pstn_number: Option<String>,
-    /// The queues whose calls he takes, each with the round in which he is asked: the second only where nobody of the first is free.
+    /// The agent's queues, each with a tier. A higher tier is offered calls only when no agent in a lower tier is free.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queues: Option<std::collections::BTreeMap<String, i64>>,
-    /// Whether he is reached on his plain telephone while he is signed off; absent: no.
+    /// Whether calls go to the agent's PSTN phone while the agent is signed off. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reached_off_duty: Option<bool>,
-    /// The password of his SIP telephone, which registers as `number@account`; stored sealed. Absent: he has none.
+    /// The password of the agent's SIP phone, which registers as `number@account`. Stored encrypted. Omit it if the agent has no SIP phone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sip_password: Option<serde_json::Value>,
-    /// What he knows, each with how well: 1 hardly, 10 best.
+    /// The agent's skills, each with a level from 1 (lowest) to 10 (highest).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub skills: Option<std::collections::BTreeMap<String, i64>>,
-    /// The console's user who is this agent, and needs no other password.
+    /// The console user linked to this agent. That user needs no agent password.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
 }
@@ -287,22 +287,22 @@ pub struct AgentReport {
 #[serde(default)]
 pub struct AgentResource {
     pub document: AgentDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AgentResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<AgentResource>,
@@ -390,31 +390,31 @@ pub struct AgentToken {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AgentWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: AgentResource,
 }
 
-/// Something that waiting callers are told. `{position}` is their place, `{wait_min}` how long it will take by what it took lately.
+/// An announcement for waiting callers. `{position}` is their position, and `{wait_min}` is the wait in minutes, estimated from recent calls.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AnnouncementDocument {
-    /// For the first time after so many seconds; absent: 30.
+    /// Seconds before the first announcement. Default: 30.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub after_s: Option<i64>,
-    /// Again after so many seconds each; absent: once.
+    /// The repeat interval, in seconds. Default: play once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub every_s: Option<i64>,
-    /// What is said.
+    /// The message to play.
     pub say: Vec<SayDocument>,
 }
 
-/// A key, without its secret.
+/// An API key, without its secret.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ApiKey {
-    /// The only addresses that it may be used from; absent: from everywhere.
+    /// The allowed IP addresses. Absent if any address is allowed.
     #[serde(rename = "allowedAddresses", skip_serializing_if = "Option::is_none")]
     pub allowed_addresses: Option<Vec<String>>,
     #[serde(rename = "createdAt")]
@@ -430,63 +430,63 @@ pub struct ApiKey {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ApiKeyList {
-    /// Newest first, revoked ones too.
+    /// Newest first, including revoked keys.
     #[serde(rename = "apiKeys")]
     pub api_keys: Vec<ApiKey>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
 }
 
-/// One application of an account. Only `sid` must be given; a webhook secret is minted where none is.
+/// An application. Only `sid` is required. A signing secret is generated if none is given.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ApplicationDocument {
     /// Receives agents' status and call events. Default: none are sent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub agent_url: Option<String>,
-    /// Whether result callbacks carry the sample's misprinted `answerime` too; absent: no.
+    /// Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answerime: Option<bool>,
-    /// Where call records of click-to-call go by default.
+    /// The default CDR callback URL for click-to-call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cdr_url: Option<String>,
-    /// Classes of numbers that it may call; absent: mobiles and landlines.
+    /// Allowed destination classes. Default: mobiles and landlines.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub destinations: Option<Vec<String>>,
-    /// Asked where to send a call to an inbound number that has no `to`.
+    /// The URL that routes calls to inbound numbers without a `to`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub inbound_url: Option<String>,
-    /// For people.
+    /// A display name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// Where result callbacks of notices and captchas go; absent: there are none.
+    /// The result callback URL for notifications and verification codes. Default: no callbacks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub notice_url: Option<String>,
-    /// Origins of the web pages that may dial with browser tokens; absent: none.
+    /// Web origins allowed to dial with browser tokens. Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub origins: Option<Vec<String>>,
     /// Whether to record forwarded calls and agent calls outside queues. Default: true.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record_agent_calls: Option<bool>,
-    /// How long recordings are kept, days; absent: as the node says.
+    /// Recording retention, in days. Default: the node's setting.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recording_keep_days: Option<i64>,
-    /// How long a recording's link holds, seconds; absent: as the node says.
+    /// The lifetime of a recording link, in seconds. Default: the node's setting.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recording_link_s: Option<i64>,
-    /// Where it is told that a recording can be had; absent: there are no such callbacks.
+    /// The callback URL notified when a recording is ready. Default: no callbacks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recording_url: Option<String>,
-    /// Whether failures get their own HTTP status instead of 200; absent: 200 always, as published.
+    /// Whether errors use their own HTTP status. Default: false, so the status is always 200, as published.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub semantic_status: Option<bool>,
-    /// Its appid.
+    /// The appid.
     pub sid: String,
-    /// Where status callbacks of click-to-call go by default.
+    /// The default status callback URL for click-to-call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status_url: Option<String>,
-    /// What its callbacks are first signed with (Standard Webhooks); stored sealed. A later change here does nothing: secrets are rotated, with two active meanwhile.
+    /// The initial callback signing secret (Standard Webhooks), stored encrypted. Later changes to this field are ignored: rotate the secret instead, which keeps two active.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub webhook_secret: Option<serde_json::Value>,
 }
@@ -495,22 +495,22 @@ pub struct ApplicationDocument {
 #[serde(default)]
 pub struct ApplicationResource {
     pub document: ApplicationDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ApplicationResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<ApplicationResource>,
@@ -519,196 +519,194 @@ pub struct ApplicationResources {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ApplicationWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: ApplicationResource,
 }
 
-/// What was done, or with `plan` would be.
+/// The changes made or, with `plan`, the changes that would be made.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ApplyAnswer {
-    /// Whether fields were changed on both sides and stay as they are stored.
+    /// Whether any field changed on both sides. Such fields keep their stored value.
     pub conflicts: bool,
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<MintedSecret>>,
-    /// The same as data: a step a resource.
+    /// The plan as data, with one step per resource.
     pub plan: serde_json::Value,
-    /// For people.
+    /// The plan as readable text.
     pub text: String,
 }
 
-/// How to apply.
+/// Options for applying documents.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ApplyOptions {
-    /// Where both sides changed a field, take the file's.
+    /// Resolves conflicts in favour of the file.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub force: Option<bool>,
-    /// Delete what a file set applied earlier and does not name any more. Refused for a file whose
-    /// `set_given` is not true: nobody chose its set.
+    /// Deletes resources that the file set applied earlier and no longer contains. Rejected unless the
+    /// file's `set_given` is true, meaning that its set was chosen explicitly.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub prune: Option<bool>,
 }
 
-/// Documents to be applied.
+/// The documents to apply.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ApplyRequest {
-    /// Documents as `yunling apply` reads and packs them: `{set, set_given, resources: [{kind, account, key, doc,
-    /// secrets, blob, origin}]}`, secrets in the clear.
+    /// Documents as packed by `yunling apply`: `{set, set_given, resources: [{kind, account, key, doc,
+    /// secrets, blob, origin}]}`. Secrets are in plain text.
     pub files: Vec<serde_json::Value>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub options: Option<ApplyOptions>,
 }
 
-/// Asks the customer's own program: a signed POST of what is known of the call. It answers `{"next": "step", "keep": {"name": "text"}}`.
+/// Sends the call's variables to your backend in a signed POST. The expected response is `{"next": "step", "keep": {"name": "text"}}`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AskStepDocument {
-    /// The steps that it may name; the first is taken where it names none.
+    /// The steps that the response may choose. The first is the default.
     pub next: Vec<String>,
-    /// The step where it does not answer, or names another.
+    /// The next step if there is no response, or it names an unlisted step.
     pub otherwise: String,
-    /// Where.
+    /// The request URL.
     pub url: String,
-    /// How long the answer is waited for, seconds; absent: 5.
+    /// The response timeout, in seconds. Default: 5.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wait_s: Option<i64>,
 }
 
-/// A change.
+/// An audit log entry.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AuditEntry {
-    /// The account whose object was changed; absent in an account's own log, and for the platform's own
+    /// The account that owns the changed object. Absent in an account's own log and for platform
     /// objects.
     #[serde(rename = "accountSid", skip_serializing_if = "Option::is_none")]
     pub account_sid: Option<String>,
-    /// What was done, such as `api_key.mint` or `resource.update`.
+    /// The action, such as `api_key.mint` or `resource.update`.
     pub action: String,
     pub at: String,
-    /// The change itself, without secrets.
+    /// Details of the change, without secrets.
     pub detail: serde_json::Value,
     pub id: String,
-    /// To what, such as `application/demo`.
+    /// The changed object, such as `application/demo`.
     pub object: String,
-    /// Who: a credential, a user, a set of files.
+    /// The actor: a credential, user or file set.
     pub who: String,
 }
 
-/// A page of changes.
+/// A page of audit log entries.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AuditPage {
     /// Newest first.
     pub entries: Vec<AuditEntry>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
 }
 
-/// A notice to many numbers.
+/// A batch voice notification.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Batch {
     /// The appid.
     pub application: String,
-    /// While it stands still outside of the hours in which batches may call: when it goes on by itself.
+    /// When the batch resumes automatically, if it is waiting for the allowed calling hours.
     #[serde(rename = "closedUntil", skip_serializing_if = "Option::is_none")]
     pub closed_until: Option<String>,
     pub counts: BatchCounts,
     #[serde(rename = "createdAt")]
     pub created_at: String,
-    /// Entries that were dropped because they named a number again.
+    /// The number of duplicate entries dropped.
     pub duplicates: u32,
-    /// When it is likely to be over at this rate; absent where nothing goes on.
+    /// The estimated end time at the current rate. Absent if the batch is not progressing.
     #[serde(rename = "estimatedEndAt", skip_serializing_if = "Option::is_none")]
     pub estimated_end_at: Option<String>,
-    /// When its last number had its result.
+    /// When the last number got its result.
     #[serde(rename = "finishedAt", skip_serializing_if = "Option::is_none")]
     pub finished_at: Option<String>,
-    /// Results a second over the last minute.
+    /// Results per second over the last minute.
     #[serde(rename = "ratePerS")]
     pub rate_per_s: f64,
-    /// The `requestid` of its answer.
+    /// The `requestid` returned when the request was accepted.
     #[serde(rename = "requestId")]
     pub request_id: String,
-    /// `running`, `paused`, `cancelled` or `finished`. A cancelled one is over when `finishedAt` is
-    /// there.
+    /// `running`, `paused`, `cancelled` or `finished`. A cancelled batch has ended once `finishedAt` is
+    /// set.
     pub state: String,
-    /// Its numbers, each counted once. The counts below add up to it.
+    /// The count of distinct numbers, which is the sum of the counts by outcome.
     pub total: u32,
 }
 
-/// A batch's numbers by what became of them.
+/// A batch's numbers by outcome.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct BatchCounts {
-    /// Somebody answered.
+    /// Answered.
     pub answered: u32,
-    /// The batch was cancelled before their turn.
+    /// Cancelled before dialling.
     pub cancelled: u32,
-    /// They were dialled in vain.
+    /// Dialled but failed.
     pub failed: u32,
-    /// Their calls are under way.
+    /// Calls in progress.
     #[serde(rename = "inProgress")]
     pub in_progress: u32,
-    /// No numbers that can be called.
+    /// Invalid numbers.
     pub invalid: u32,
-    /// A rule or a limit let no call through.
+    /// Blocked by a rule or limit.
     pub refused: u32,
-    /// It rang, and nobody answered.
+    /// Rang without an answer.
     pub unanswered: u32,
-    /// They wait for their turn or for a line.
+    /// Waiting for their turn or for a line.
     pub waiting: u32,
 }
 
-/// A voice notice to many numbers. Every scalar may be written as a string or a number; unknown fields
-/// are passed over.
+/// A voice notification to many numbers. Scalar values can be strings or numbers. Unknown fields are
+/// ignored.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct BatchNoticeRequest {
-    /// The application's number.
+    /// The application ID.
     pub appid: String,
-    /// Addition: where the result callbacks go, instead of the application's address.
+    /// Addition: the result callback URL. Overrides the application's.
     #[serde(rename = "cdrUrl", skip_serializing_if = "Option::is_none")]
     pub cdr_url: Option<String>,
-    /// What is said, in order.
+    /// The items to play, in order.
     pub contents: Vec<NoticeContent>,
-    /// The key by which the listener confirms. Wins over `repeatkey`.
+    /// The confirmation key. Takes precedence over `repeatkey`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub finishkey: Option<String>,
-    /// A file of the application's media library that is played after `finishkey`.
+    /// An audio file from the application's media library, played after `finishkey`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub finishvoice: Option<String>,
-    /// The line number that the callees see. Absent: the account's first one that the application
-    /// may show.
+    /// The caller ID. Default: the application's first allowed caller ID.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
     /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
     #[serde(rename = "fromPool", skip_serializing_if = "Option::is_none")]
     pub from_pool: Option<String>,
-    /// Addition: the language of contents that name none.
+    /// Addition: the default language of the contents.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<Lang>,
-    /// The key by which the listener hears it again; 10 plays in all at most.
+    /// The replay key. The message plays at most 10 times in total.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repeatkey: Option<String>,
-    /// Addition: as `cdrUrl`, for status callbacks.
+    /// Addition: the status callback URL. Overrides the application's.
     #[serde(rename = "statusUrl", skip_serializing_if = "Option::is_none")]
     pub status_url: Option<String>,
-    /// How often the contents are played unasked.
+    /// The play count, excluding replays that the listener requests.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub times: Option<String>,
-    /// The numbers to call, at most 100,000, separated by commas (ASCII or full-width), `、`, semicolons
-    /// or line ends; each as `to` of a voice notice.
-    /// Spaces around them are passed over, duplicates are dropped. An entry that is no number gets a
-    /// result callback of its own.
+    /// Up to 100,000 numbers, separated by commas (ASCII or full-width), `、`, semicolons or line
+    /// breaks. Each has the format of a single notification's `to`. Surrounding spaces and duplicates
+    /// are ignored. An invalid entry gets its own result callback.
     pub to: String,
-    /// Your own text, at most 4 KiB of UTF-8; comes back in every result callback.
+    /// Your own data, returned in every result callback. At most 4 KiB of UTF-8.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub userdata: Option<String>,
 }
@@ -719,12 +717,12 @@ pub struct BatchNoticeRequest {
 pub struct BatchPage {
     /// Newest first.
     pub batches: Vec<Batch>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
 }
 
-/// The same in Chinese and English.
+/// A text in Chinese and English.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Bilingual {
@@ -732,20 +730,20 @@ pub struct Bilingual {
     pub zh: String,
 }
 
-/// A fresh token.
+/// A new token.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct BrowserToken {
-    /// Until when it holds.
+    /// The expiry time.
     #[serde(rename = "expiresAt")]
     pub expires_at: String,
-    /// Whom it is for.
+    /// The token's subject.
     pub subject: String,
     /// For `Authorization: Bearer`.
     pub token: String,
 }
 
-/// One call: a leg of a conversation.
+/// A call: one leg of a conversation.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Call {
@@ -763,45 +761,45 @@ pub struct Call {
     pub cause: Option<String>,
     #[serde(rename = "conversationId")]
     pub conversation_id: String,
-    /// Seconds from the answer to the end.
+    /// Talk time in seconds, from answer to hang-up.
     #[serde(rename = "durationS", skip_serializing_if = "Option::is_none")]
     pub duration_s: Option<u32>,
     #[serde(rename = "endedAt", skip_serializing_if = "Option::is_none")]
     pub ended_at: Option<String>,
-    /// Whose fault it was: `nobody`, `callee`, `trunk`, `platform`, …
+    /// The party responsible for a failure: `nobody`, `callee`, `trunk`, `platform`, …
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fault: Option<String>,
-    /// What was measured of its media.
+    /// Media statistics.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub figures: Option<serde_json::Value>,
-    /// The line number shown, in E.164 where such a form exists.
+    /// The caller ID, in E.164 if possible.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
-    /// The confirming key.
+    /// The confirmation key that was pressed.
     #[serde(rename = "inputKey", skip_serializing_if = "Option::is_none")]
     pub input_key: Option<String>,
-    /// The Q.850 cause, where the network gave one.
+    /// The Q.850 cause, if the network sent one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub q850: Option<u32>,
     /// The queue that the call came through.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue: Option<String>,
-    /// 1 not answered in time, 2 any other failure.
+    /// 1 for a ring timeout, 2 for any other failure.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<u32>,
     #[serde(rename = "requestId")]
     pub request_id: String,
-    /// 0 if and only if the callee answered.
+    /// 0 if the callee answered, otherwise 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub result: Option<u32>,
-    /// The first 180 or 183.
+    /// The time of the first 180 or 183 response.
     #[serde(rename = "ringAt", skip_serializing_if = "Option::is_none")]
     pub ring_at: Option<String>,
     /// In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
     /// (only rung or consulted) or `supervisor`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub role: Option<String>,
-    /// The rule of the gate that decided.
+    /// The outbound policy rule that decided the call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule: Option<String>,
     /// The final SIP status.
@@ -811,9 +809,9 @@ pub struct Call {
     pub started_at: Option<String>,
     /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
     pub state: String,
-    /// In E.164 where such a form exists.
+    /// The called number, in E.164 if possible.
     pub to: String,
-    /// The line that it was last dialled on.
+    /// The last trunk used.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trunk: Option<String>,
 }
@@ -825,36 +823,36 @@ pub struct CallAnswer {
     /// The call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub call: Option<CallRecord>,
-    /// The call's identifier; present when a call was accepted.
+    /// The call ID. Present if a call was accepted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub callid: Option<String>,
-    /// Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-    /// catalogue is at /docs/errors.
+    /// Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+    /// /docs/errors.
     #[serde(rename = "errorCode", skip_serializing_if = "Option::is_none")]
     pub error_code: Option<String>,
-    /// Addition: what exactly is wrong, where, and what was expected.
+    /// Addition: what was wrong, where, and what was expected.
     #[serde(rename = "errorDetail", skip_serializing_if = "Option::is_none")]
     pub error_detail: Option<String>,
-    /// The request's identifier.
+    /// The request ID.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requestid: Option<String>,
-    /// `0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-    /// refused inside the platform; `-6` every line that may be used is down.
+    /// `0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+    /// invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
     #[serde(rename = "statusCode")]
     pub status_code: String,
-    /// `succ`, or what is wrong in a few words.
+    /// `succ`, or a short error message.
     pub statusmsg: String,
 }
 
-/// An offer to call back: the caller keeps his place and may hang up.
+/// A call-back offer. The caller can hang up and keep their position.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallBackDocument {
-    /// After how long it is made, seconds.
+    /// Seconds of waiting before the offer.
     pub after_s: i64,
-    /// The key that takes it: `0` to `9`, `*` or `#`.
+    /// The key that accepts the offer: `0` to `9`, `*` or `#`.
     pub key: String,
-    /// The offer; it names the key.
+    /// The offer message. It should name the key.
     pub say: Vec<SayDocument>,
 }
 
@@ -885,16 +883,16 @@ impl CallCause {
     }
 }
 
-/// Calls by what they came to.
+/// Calls by outcome.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallCounts {
-    /// All that were dialled and are over.
+    /// All dialled calls that have ended.
     pub all: u32,
     /// Answered and not confirmed.
     pub answered: u32,
     pub busy: u32,
-    /// Answered and confirmed by the key.
+    /// Answered and confirmed by key.
     pub confirmed: u32,
     pub declined: u32,
     pub failed: u32,
@@ -904,11 +902,11 @@ pub struct CallCounts {
     pub no_such_number: u32,
 }
 
-/// The calls of the day so far, in the account's zone.
+/// Today's calls, in the account's time zone.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallDay {
-    /// 0 to 1; absent without calls.
+    /// The answer rate, 0 to 1. Absent if there were no calls.
     #[serde(rename = "answerRate", skip_serializing_if = "Option::is_none")]
     pub answer_rate: Option<f64>,
     pub answered: u64,
@@ -921,28 +919,29 @@ pub struct CallDay {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallDetailLeg {
-    /// The number of the agent whose telephone was called.
+    /// The number of the agent whose phone was called.
     #[serde(rename = "agentNo")]
     pub agent_no: String,
     #[serde(rename = "answerTime")]
     pub answer_time: String,
-    /// From `0`; of a click `0` is the caller and `1` the callee.
+    /// The leg's position, from `0`. In click-to-call, `0` is the caller and `1` the callee.
     #[serde(rename = "callSeq")]
     pub call_seq: String,
     #[serde(rename = "callSid")]
     pub call_sid: String,
     /// `completed`, `no-answer`, `time-out` or `failed`.
     pub cause: String,
-    /// Seconds from the answer to the end.
+    /// Talk time in seconds, from answer to hang-up.
     pub duration: String,
-    /// The line number shown.
+    /// The caller ID.
     pub from: String,
     #[serde(rename = "hangupReason")]
     pub hangup_reason: String,
     /// `1` if the call was answered but no media arrived from this party; otherwise left out.
     #[serde(rename = "noMedia", skip_serializing_if = "Option::is_none")]
     pub no_media: Option<String>,
-    /// The queue that it came through; notices, captchas and clicks come through none.
+    /// The queue that the call came through. Notifications, verification codes and click-to-call have
+    /// none.
     pub queue: String,
     #[serde(rename = "ringTime")]
     pub ring_time: String,
@@ -956,9 +955,9 @@ pub struct CallDetailLeg {
     pub to: String,
 }
 
-/// A call detail record: the very object that is pushed when a click-to-call conversation ends, for
-/// every kind of call. Every value is a string, an absent one is `""`; stamps have 14 digits in the
-/// account's zone.
+/// A call detail record (CDR). All call types use the format of the click-to-call CDR callback. Every
+/// value is a string, and a missing value is `""`. Timestamps have 14 digits, in the account's time
+/// zone.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallDetailRecord {
@@ -966,13 +965,13 @@ pub struct CallDetailRecord {
     pub account_sid: String,
     #[serde(rename = "appSid")]
     pub app_sid: String,
-    /// How a click-to-call conversation ended, `0` to `5`.
+    /// The click-to-call hang-up reason, `0` to `5`.
     #[serde(rename = "byeType")]
     pub bye_type: String,
     /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     #[serde(rename = "callType")]
     pub call_type: String,
-    /// Its legs, newest first.
+    /// The legs, newest first.
     pub cdrs: Vec<CallDetailLeg>,
     #[serde(rename = "conversationSid")]
     pub conversation_sid: String,
@@ -981,35 +980,35 @@ pub struct CallDetailRecord {
     pub ended_by: String,
     #[serde(rename = "hangupReason")]
     pub hangup_reason: String,
-    /// The confirming key.
+    /// The confirmation key that was pressed.
     #[serde(rename = "inputKey")]
     pub input_key: String,
-    /// Of a notice or captcha: `1` not answered in time, `2` any other failure.
+    /// For a notification or verification code: `1` for a ring timeout, `2` for any other failure.
     pub reason: String,
-    /// Seconds.
+    /// The recording's duration, in seconds.
     #[serde(rename = "recordingDuration")]
     pub recording_duration: String,
-    /// Needs the scope `recordings:read`; expires.
+    /// An expiring link. Requires the `recordings:read` scope.
     #[serde(rename = "recordingUrl")]
     pub recording_url: String,
     #[serde(rename = "requestId")]
     pub request_id: String,
-    /// `0` if and only if the callee answered, else `1`.
+    /// `0` if the callee answered, otherwise `1`.
     pub result: String,
     #[serde(rename = "userData")]
     pub user_data: String,
 }
 
-/// The calls that began in one hour.
+/// The calls that started in one hour.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallHour {
     pub answered: u64,
-    /// When it began.
+    /// The start of the hour.
     pub at: String,
-    /// Call records: of a click-to-call conversation one for each leg.
+    /// The number of call records. Each click-to-call leg counts as one.
     pub calls: u64,
-    /// From answers to ends, seconds.
+    /// Total talk time, in seconds.
     #[serde(rename = "talkS")]
     pub talk_s: u64,
 }
@@ -1020,12 +1019,12 @@ pub struct CallHour {
 pub struct CallPage {
     /// Newest first.
     pub calls: Vec<Call>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
 }
 
-/// A call, waiting, under way or over.
+/// A queued, active or ended call.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallRecord {
@@ -1036,29 +1035,30 @@ pub struct CallRecord {
     pub call_cause: String,
     pub callid: String,
     pub conversationid: String,
-    /// Seconds from the answer to the end; `0` unanswered.
+    /// Talk time in seconds, from answer to hang-up. `0` if unanswered.
     pub duration: String,
     pub endtime: String,
-    /// The line number shown.
+    /// The caller ID.
     pub from: String,
-    /// The confirming key.
+    /// The confirmation key that was pressed.
     pub inputkey: String,
-    /// `1` not answered in time, `2` any other failure; `""` when answered.
+    /// `1` for a ring timeout, `2` for any other failure, `""` if answered.
     pub reason: String,
     pub requestid: String,
-    /// `0` if and only if the callee answered, else `1`.
+    /// `0` if the callee answered, otherwise `1`.
     pub result: String,
     pub ringtime: String,
     /// The final SIP status.
     #[serde(rename = "sipCode")]
     pub sip_code: String,
     pub starttime: String,
-    /// `queued`, `dialing`, `ringing`, `answered` or `ended`. What follows is known once it is `ended`.
+    /// `queued`, `dialing`, `ringing`, `answered` or `ended`. The result fields are set once the call
+    /// has ended.
     pub state: String,
     pub to: String,
 }
 
-/// What was asked for.
+/// The call type.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CallType {
     #[default]
@@ -1097,34 +1097,34 @@ impl CallType {
     }
 }
 
-/// One attempt at a delivery.
+/// A delivery attempt.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallbackAttempt {
-    /// The first bytes of the answer.
+    /// The first bytes of the response.
     #[serde(rename = "answerHead", skip_serializing_if = "Option::is_none")]
     pub answer_head: Option<String>,
     pub at: String,
-    /// Why it failed.
+    /// The failure reason.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
     #[serde(rename = "latencyMs")]
     pub latency_ms: u32,
-    /// The receiver's HTTP status; absent where it did not answer.
+    /// The receiver's HTTP status. Absent if there was no response.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status: Option<u32>,
 }
 
-/// A callback on its way, or delivered.
+/// A callback and its delivery status.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallbackDelivery {
     /// The appid.
     pub application: String,
-    /// Every attempt, oldest first; not in lists.
+    /// All attempts, oldest first. Omitted in lists.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub attempts: Option<Vec<CallbackAttempt>>,
-    /// The text that is signed and sent.
+    /// The signed request body.
     pub body: String,
     #[serde(rename = "conversationId", skip_serializing_if = "Option::is_none")]
     pub conversation_id: Option<String>,
@@ -1132,70 +1132,70 @@ pub struct CallbackDelivery {
     pub created_at: String,
     #[serde(rename = "deliveredAt", skip_serializing_if = "Option::is_none")]
     pub delivered_at: Option<String>,
-    /// The `webhook-id`, the same for every repeat.
+    /// The `webhook-id`, which is the same for every attempt.
     pub id: String,
-    /// What it tells.
+    /// The callback type.
     pub kind: String,
-    /// When it is tried next; only while pending.
+    /// The time of the next attempt. Present only while pending.
     #[serde(rename = "nextAt", skip_serializing_if = "Option::is_none")]
     pub next_at: Option<String>,
-    /// Its place among the conversation's callbacks.
+    /// The position among the conversation's callbacks.
     pub seq: u32,
     pub state: DeliveryState,
-    /// How often it was tried since it was caused or last sent again.
+    /// The number of attempts since it was created or last resent.
     pub tries: u32,
     pub url: String,
 }
 
-/// How callbacks get through; empty for whoever may not read callbacks.
+/// Callback delivery health. Empty if the credential cannot read callbacks.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallbackHealth {
     /// Up to 20 URLs, from the newest 10,000 failing callbacks.
     pub failing: Vec<FailingReceiver>,
-    /// On their way; counted up to 100,000.
+    /// Pending callbacks, counted up to 100,000.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pending: Option<u64>,
 }
 
-/// A line number that an account may show.
+/// A caller ID that an account can use.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallerIdDocument {
-    /// The applications that may show it; absent: all of the account's.
+    /// The applications allowed to use it. Default: all.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub applications: Option<Vec<String>>,
-    /// The number (docs/spec/RESOLUTIONS.md, "Numbers").
+    /// The phone number (see "Numbers" in docs/spec/RESOLUTIONS.md).
     pub number: String,
-    /// Its place among the account's lines, from 0: the first that an application may show is its default `from`. Absent: the last, and in an account's own file its place there.
+    /// Its priority among the account's caller IDs, from 0. An application's first allowed caller ID is its default `from`. Default: last, or its position in the account's own file.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub position: Option<i64>,
-    /// The trunks that carry it, in order: failover follows it.
+    /// The trunks that carry this caller ID, in failover order.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trunks: Option<Vec<String>>,
 }
 
-/// Caller IDs that are shown by one rule. Campaigns name a pool in place of a list.
+/// A group of caller IDs with a selection rule. Campaigns can use a pool instead of a list.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallerIdPoolDocument {
-    /// Whether a callee sees one of the own area, where there is one; absent: no.
+    /// Whether to prefer a caller ID from the callee's area. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub local_presence: Option<bool>,
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// Caller IDs of the account, in order.
+    /// The account's caller IDs in this pool, in order.
     pub numbers: Vec<String>,
-    /// When one is left alone for a while, for hardly anybody answers it; absent: never.
+    /// When to suspend a caller ID with a low answer rate. Default: never.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rest: Option<RestDocument>,
-    /// Whether they go in turns, so that each is shown equally often; absent: the first that may be.
+    /// Whether to use the caller IDs in turn. Default: false, which uses the first eligible one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rotate: Option<bool>,
-    /// Whether a callee sees the one that called last time; absent: no.
+    /// Whether to reuse the caller ID that last called the callee. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sticky: Option<bool>,
-    /// For people.
+    /// A display name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub title: Option<String>,
 }
@@ -1204,22 +1204,22 @@ pub struct CallerIdPoolDocument {
 #[serde(default)]
 pub struct CallerIdPoolResource {
     pub document: CallerIdPoolDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallerIdPoolResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<CallerIdPoolResource>,
@@ -1228,7 +1228,7 @@ pub struct CallerIdPoolResources {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallerIdPoolWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: CallerIdPoolResource,
@@ -1238,28 +1238,28 @@ pub struct CallerIdPoolWritten {
 #[serde(default)]
 pub struct CallerIdResource {
     pub document: CallerIdDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallerIdResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<CallerIdResource>,
 }
 
-/// A caller ID rests when fewer than `belowPercent` of its last `overCalls` calls were answered.
+/// Suspends a caller ID when fewer than `belowPercent` of its last `overCalls` calls were answered.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallerIdRest {
@@ -1267,7 +1267,7 @@ pub struct CallerIdRest {
     pub below_percent: u32,
     #[serde(rename = "overCalls")]
     pub over_calls: u32,
-    /// So long, minutes.
+    /// The suspension time, in minutes.
     #[serde(rename = "restMin")]
     pub rest_min: u32,
 }
@@ -1275,17 +1275,17 @@ pub struct CallerIdRest {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallerIdWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: CallerIdResource,
 }
 
-/// Hours of some days of the week.
+/// A time range on given days of the week.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallingWindow {
-    /// `mon` to `sun`; empty: every day.
+    /// `mon` to `sun`. Empty means every day.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub days: Option<Vec<String>>,
     /// `HH:MM`
@@ -1298,30 +1298,30 @@ pub struct CallingWindow {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallsAnswer {
-    /// The call's identifier; present when a call was accepted.
+    /// The call ID. Present if a call was accepted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub callid: Option<String>,
-    /// Calls that are over, newest first.
+    /// Ended calls, newest first.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub calls: Option<Vec<CallRecord>>,
-    /// Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-    /// catalogue is at /docs/errors.
+    /// Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+    /// /docs/errors.
     #[serde(rename = "errorCode", skip_serializing_if = "Option::is_none")]
     pub error_code: Option<String>,
-    /// Addition: what exactly is wrong, where, and what was expected.
+    /// Addition: what was wrong, where, and what was expected.
     #[serde(rename = "errorDetail", skip_serializing_if = "Option::is_none")]
     pub error_detail: Option<String>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
-    /// The request's identifier.
+    /// The request ID.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requestid: Option<String>,
-    /// `0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-    /// refused inside the platform; `-6` every line that may be used is down.
+    /// `0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+    /// invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
     #[serde(rename = "statusCode")]
     pub status_code: String,
-    /// `succ`, or what is wrong in a few words.
+    /// `succ`, or a short error message.
     pub statusmsg: String,
 }
 
@@ -1329,7 +1329,7 @@ pub struct CallsAnswer {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Campaign {
-    /// As it was asked for, with what was left out.
+    /// The submitted definition, with defaults filled in.
     pub definition: NewCampaign,
     pub progress: CampaignSummary,
     /// While the state is `loading`: how many numbers of the incoming list are stored so far.
@@ -1340,43 +1340,43 @@ pub struct Campaign {
     pub warnings: Option<Vec<String>>,
 }
 
-/// What callees see.
+/// Caller ID selection.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CampaignCallerIds {
-    /// A callee sees a caller ID of the own area, where there is one.
+    /// Prefers a caller ID from the callee's area.
     #[serde(rename = "localPresence", skip_serializing_if = "Option::is_none")]
     pub local_presence: Option<bool>,
-    /// Caller IDs that the application may show, in order.
+    /// Caller IDs that the application can use, in order.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub numbers: Option<Vec<String>>,
-    /// A pool of caller IDs in place of numbers and of all that follows; as it is now.
+    /// A caller ID pool to use instead of the other fields, with its current settings.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pool: Option<String>,
-    /// When a caller ID is left alone for a while.
+    /// When to suspend a caller ID temporarily.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rest: Option<CallerIdRest>,
-    /// Each is shown equally often; else the first that may be.
+    /// Uses the caller IDs in turn. Otherwise the first eligible one is used.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rotate: Option<bool>,
-    /// A callee sees the caller ID that called last time.
+    /// Reuses the caller ID that last called the callee.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sticky: Option<bool>,
 }
 
-/// How often one callee is called, by all campaigns of the account together; days and weeks of the
-/// callee's zone.
+/// Call limits per callee, across all of the account's campaigns. Days and weeks are in the callee's
+/// time zone.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CampaignCaps {
     #[serde(rename = "aDay", skip_serializing_if = "Option::is_none")]
     pub a_day: Option<u32>,
-    /// From Monday on.
+    /// The weekly limit. Weeks start on Monday.
     #[serde(rename = "aWeek", skip_serializing_if = "Option::is_none")]
     pub a_week: Option<u32>,
 }
 
-/// One item of what is said.
+/// One item of the message.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CampaignContent {
@@ -1388,33 +1388,33 @@ pub struct CampaignContent {
     pub r#type: String,
 }
 
-/// A campaign's numbers by what became of them.
+/// A campaign's numbers by outcome.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CampaignCounts {
-    /// Somebody answered.
+    /// Answered.
     pub answered: u32,
-    /// The last call met a busy line.
+    /// The last call was busy.
     pub busy: u32,
-    /// The campaign was cancelled before.
+    /// Cancelled before completion.
     pub cancelled: u32,
-    /// Somebody answered and pressed the confirming key.
+    /// Answered and confirmed by key.
     pub confirmed: u32,
-    /// The callee sent the last call away.
+    /// The last call was declined.
     pub declined: u32,
     /// The last call could not be connected.
     pub failed: u32,
-    /// Nobody answered the last call.
+    /// The last call was not answered.
     #[serde(rename = "noAnswer")]
     pub no_answer: u32,
-    /// There is no such number.
+    /// The number does not exist.
     #[serde(rename = "noSuchNumber")]
     pub no_such_number: u32,
-    /// They wait for a line, or their calls are under way.
+    /// Waiting for a line, or in a call.
     pub out: u32,
-    /// A rule let no call through.
+    /// Blocked by a rule.
     pub refused: u32,
-    /// They wait for their time.
+    /// Waiting for their calling time.
     pub waiting: u32,
 }
 
@@ -1422,22 +1422,22 @@ pub struct CampaignCounts {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CampaignNumber {
-    /// Its calls that were dialled and are over.
+    /// The number of dialled calls that have ended.
     pub calls: u32,
-    /// When it is asked about next.
+    /// When the number is next evaluated.
     #[serde(rename = "nextAt", skip_serializing_if = "Option::is_none")]
     pub next_at: Option<String>,
-    /// National form.
+    /// The number in national format.
     pub number: String,
-    /// What it came to, as the counts are called.
+    /// The outcome, named as in the counts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub result: Option<String>,
-    /// What it waits for, or what ended it without a call.
+    /// The rule that delays the number, or that ended it without a call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule: Option<String>,
     /// `waiting`, `out` or `done`.
     pub state: String,
-    /// What its callbacks echo, where that is its own.
+    /// The row's own user data, returned in its callbacks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub userdata: Option<String>,
 }
@@ -1446,10 +1446,10 @@ pub struct CampaignNumber {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CampaignNumberPage {
-    /// What `after` is for the next page; absent on the last one.
+    /// The `after` value for the next page. Absent on the last page.
     #[serde(rename = "nextAfter", skip_serializing_if = "Option::is_none")]
     pub next_after: Option<u32>,
-    /// In the order of the list.
+    /// In list order.
     pub numbers: Vec<CampaignNumber>,
 }
 
@@ -1459,186 +1459,185 @@ pub struct CampaignNumberPage {
 pub struct CampaignPage {
     /// Newest first.
     pub campaigns: Vec<CampaignSummary>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
 }
 
-/// What a campaign would do now, if nobody answered and lines were free.
+/// A campaign dry run, which assumes free lines and no answered calls.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CampaignPlan {
-    /// The moment that was asked about: now, or when a recurring campaign comes round next.
+    /// The evaluated time: now, or a recurring campaign's next run.
     pub at: String,
-    /// Those that would be called later, by the hour.
+    /// Numbers that would be called later, by hour.
     pub later: Vec<PlannedHour>,
-    /// Those that would not be called, by the campaign's rule.
+    /// Numbers that would not be called, by campaign rule.
     pub never: std::collections::BTreeMap<String, u32>,
-    /// Those that would be called then.
+    /// Numbers that would be called at that time.
     pub now: u32,
-    /// The first 200, one by one.
+    /// Details of the first 200 numbers.
     pub numbers: Vec<PlannedNumber>,
-    /// Those that the gate would refuse, by the gate's rule.
+    /// Numbers that the outbound policy would reject, by policy rule.
     pub refused: std::collections::BTreeMap<String, u32>,
-    /// Numbers that wait, all of which were asked about.
+    /// The count of pending numbers, all of which were evaluated.
     pub waiting: u32,
 }
 
-/// What came of a campaign so far.
+/// A campaign's results so far.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CampaignReport {
-    /// Answered calls for each call, 0 to 1.
+    /// The answer rate, 0 to 1.
     #[serde(rename = "answerRate")]
     pub answer_rate: f64,
     pub calls: CallCounts,
     #[serde(rename = "campaignId")]
     pub campaign_id: String,
-    /// Hours in which somebody was called, oldest first.
+    /// The hours that had calls, oldest first.
     pub hours: Vec<ReportHour>,
-    /// How long one took on average, seconds.
+    /// Average talk time, in seconds.
     #[serde(rename = "meanTalkS")]
     pub mean_talk_s: f64,
     pub name: String,
-    /// Its numbers by what they came to.
+    /// Numbers by outcome.
     pub numbers: CampaignCounts,
     pub state: String,
-    /// How long answered calls took together, seconds.
+    /// Total talk time, in seconds.
     #[serde(rename = "talkS")]
     pub talk_s: u64,
 }
 
-/// When a number is called again after one kind of call.
+/// The retry rule for one outcome.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CampaignRetry {
-    /// Minutes after the first such call, after the second…: as many further calls as entries.
+    /// The delay before each retry, in minutes. Each entry adds one retry.
     #[serde(rename = "afterMin")]
     pub after_min: Vec<u32>,
     pub on: RetryAfter,
-    /// The next call shows another caller ID.
+    /// Whether the retry uses a different caller ID.
     #[serde(rename = "otherCallerId", skip_serializing_if = "Option::is_none")]
     pub other_caller_id: Option<bool>,
 }
 
-/// How far a campaign is.
+/// A campaign's progress.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CampaignSummary {
     pub appid: String,
-    /// Calls that were dialled and are over.
+    /// The number of dialled calls that have ended.
     pub calls: u32,
     #[serde(rename = "campaignId")]
     pub campaign_id: String,
     pub counts: CampaignCounts,
     #[serde(rename = "createdAt")]
     pub created_at: String,
-    /// Rows of the list that named a number again.
+    /// The number of duplicate rows.
     pub duplicates: u32,
-    /// When its last number was done.
+    /// When the last number was completed.
     #[serde(rename = "finishedAt", skip_serializing_if = "Option::is_none")]
     pub finished_at: Option<String>,
     pub name: String,
-    /// Of a recurring one: when its next run begins.
+    /// For a recurring campaign, the start of the next run.
     #[serde(rename = "nextRunAt", skip_serializing_if = "Option::is_none")]
     pub next_run_at: Option<String>,
-    /// Rows of the list that were not taken.
+    /// The number of rejected rows.
     pub rejected: u32,
-    /// Of a run: the recurring campaign.
+    /// For a run, the recurring campaign that it belongs to.
     #[serde(rename = "runOf", skip_serializing_if = "Option::is_none")]
     pub run_of: Option<String>,
-    /// Of a recurring one: the last time that was left out, because the run before still went on.
+    /// For a recurring campaign, the last run skipped because the previous one was still active.
     #[serde(rename = "skippedRunAt", skip_serializing_if = "Option::is_none")]
     pub skipped_run_at: Option<String>,
     #[serde(rename = "startedAt", skip_serializing_if = "Option::is_none")]
     pub started_at: Option<String>,
-    /// `draft`, `loading`, `running`, `paused`, `cancelled` or `finished`. A cancelled one is over
-    /// when `finishedAt` is there.
+    /// `draft`, `loading`, `running`, `paused`, `cancelled` or `finished`. A cancelled campaign has
+    /// ended once `finishedAt` is set.
     pub state: String,
-    /// Its numbers. The counts below add up to it.
+    /// The count of numbers, which is the sum of the counts by outcome.
     pub total: u32,
 }
 
-/// Ends a conversation, in any state; the same again is answered the same.
+/// Ends a conversation in any state. This action is idempotent.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CancelCall {
 }
 
-/// A voice captcha. Every scalar may be written as a string or a number; unknown fields are passed
-/// over.
+/// A voice verification code. Scalar values can be strings or numbers. Unknown fields are ignored.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CaptchaRequest {
-    /// The application's number.
+    /// The application ID.
     pub appid: String,
-    /// Addition: where the result callback goes, instead of the application's address.
+    /// Addition: the result callback URL. Overrides the application's.
     #[serde(rename = "cdrUrl", skip_serializing_if = "Option::is_none")]
     pub cdr_url: Option<String>,
-    /// What is spelled: 4 to 8 digits and letters, in either case.
+    /// The code to spell: 4 to 8 digits or letters, in either case.
     pub code: String,
-    /// The line number that the callee sees. Absent: the account's first one that the application
-    /// may show.
+    /// The caller ID. Default: the application's first allowed caller ID.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
     /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
     #[serde(rename = "fromPool", skip_serializing_if = "Option::is_none")]
     pub from_pool: Option<String>,
-    /// The language that it is spelled in.
+    /// The language in which the code is spelled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<Lang>,
-    /// Addition: as `cdrUrl`, for status callbacks.
+    /// Addition: the status callback URL. Overrides the application's.
     #[serde(rename = "statusUrl", skip_serializing_if = "Option::is_none")]
     pub status_url: Option<String>,
     /// The number to call: a mobile number, or a landline with its area code.
     pub to: String,
-    /// Your own text, at most 4 KiB of UTF-8; comes back in the result callback.
+    /// Your own data, returned in the result callback. At most 4 KiB of UTF-8.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub userdata: Option<String>,
 }
 
-/// Which records; conditions are joined by "and". One that we do not know is refused: overlooked, it
-/// would pick more than is wanted.
+/// Record filters, combined with AND. Unknown filters are rejected, because ignoring one would match
+/// too many records.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CdrConditions {
-    /// One of whose legs called the agent of this number (`agentNo`).
+    /// Filter by any leg's agent number (`agentNo`).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub agent: Option<String>,
-    /// Of this application.
+    /// Filter by application.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub application: Option<String>,
-    /// Click-to-call that ended so, 0 to 5.
+    /// Filter by click-to-call hang-up reason, 0 to 5.
     #[serde(rename = "byeType", skip_serializing_if = "Option::is_none")]
     pub bye_type: Option<u32>,
-    /// Of this kind.
+    /// Filter by call type.
     #[serde(rename = "callType", skip_serializing_if = "Option::is_none")]
     pub call_type: Option<CallType>,
-    /// One of whose legs has this cause.
+    /// Filter by any leg's cause.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cause: Option<CallCause>,
-    /// One of whose legs showed this line number, in any form.
+    /// Filter by any leg's caller ID, in any format.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
-    /// One of whose legs came through the queue of this name.
+    /// Filter by any leg's queue name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue: Option<String>,
-    /// Of this request.
+    /// Filter by request ID.
     #[serde(rename = "requestId", skip_serializing_if = "Option::is_none")]
     pub request_id: Option<String>,
-    /// 0 the callee answered, 1 not.
+    /// 0 if the callee answered, otherwise 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub result: Option<u32>,
-    /// Begun at this time or later (RFC 3339).
+    /// Started at or after this time (RFC 3339).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since: Option<String>,
-    /// One of whose legs called this number, in any form: a click's caller or callee.
+    /// Filter by any leg's called number, in any format. Matches both the caller and the callee of a
+    /// click-to-call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
-    /// One of whose legs was last dialled on this trunk.
+    /// Filter by any leg's last trunk.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trunk: Option<String>,
-    /// Begun before this time (RFC 3339).
+    /// Started before this time (RFC 3339).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<String>,
 }
@@ -1647,7 +1646,7 @@ pub struct CdrConditions {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CdrExport {
-    /// Which records.
+    /// The record filters.
     pub conditions: serde_json::Value,
     #[serde(rename = "createdAt")]
     pub created_at: String,
@@ -1657,35 +1656,35 @@ pub struct CdrExport {
     /// When the file is deleted.
     #[serde(rename = "expiresAt", skip_serializing_if = "Option::is_none")]
     pub expires_at: Option<String>,
-    /// Why it came to nothing.
+    /// The failure reason.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
     #[serde(rename = "finishedAt", skip_serializing_if = "Option::is_none")]
     pub finished_at: Option<String>,
     pub format: CdrExportFormat,
     pub id: String,
-    /// The application whose `cdr_url` is told when it is ready, or has failed.
+    /// The application whose `cdr_url` is notified when the export is ready or fails.
     #[serde(rename = "notifyApplication", skip_serializing_if = "Option::is_none")]
     pub notify_application: Option<String>,
-    /// The file's length so far.
+    /// The file size so far, in bytes.
     pub octets: u64,
-    /// The start of the last record so far. The newest come first: what is older is still to come.
+    /// The start time of the last record written. Records are written newest first.
     #[serde(rename = "reachedAt", skip_serializing_if = "Option::is_none")]
     pub reached_at: Option<String>,
-    /// Records so far. There is no total: nothing is counted beforehand.
+    /// The number of records written so far. The total is not known in advance.
     pub records: u64,
-    /// The schedule that it comes from.
+    /// The schedule that created the export.
     #[serde(rename = "scheduleId", skip_serializing_if = "Option::is_none")]
     pub schedule_id: Option<String>,
     /// `waiting`, `running`, `ready`, `failed`, `cancelled` or `expired`.
     pub state: String,
-    /// Of a file that is ready: a fresh link for whoever has no credentials; it expires. Absent where
-    /// the file shows what the credential may not see.
+    /// A new, expiring download link that needs no credentials. Absent if the file is not ready or
+    /// contains data that the credential cannot read.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
 }
 
-/// What becomes of the records.
+/// The export's output format.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CdrExportFormat {
     #[default]
@@ -1712,11 +1711,11 @@ impl CdrExportFormat {
     }
 }
 
-/// An export that is ordered.
+/// The export to create.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CdrExportOrder {
-    /// The same as those of the list; absent: every record.
+    /// The same filters as in the CDR search. Default: all records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub conditions: Option<CdrConditions>,
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
@@ -1724,8 +1723,8 @@ pub struct CdrExportOrder {
     pub date_cells: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub format: Option<CdrFileFormat>,
-    /// An application's `appSid`: its `cdr_url` gets the signed callback `cdr.export` when the file is
-    /// ready, or has failed. Needs the scope `deliveries:resend` besides.
+    /// The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when the
+    /// file is ready or fails. Also requires the `deliveries:resend` scope.
     #[serde(rename = "notifyApplication", skip_serializing_if = "Option::is_none")]
     pub notify_application: Option<String>,
 }
@@ -1736,61 +1735,61 @@ pub struct CdrExportOrder {
 pub struct CdrExportPage {
     /// Newest first.
     pub exports: Vec<CdrExport>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
 }
 
-/// An export that comes again.
+/// A recurring export.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CdrExportSchedule {
-    /// Which records.
+    /// The record filters.
     pub conditions: serde_json::Value,
-    /// Calls that began before are covered by the exports until now.
+    /// Exports so far cover the calls that started before this time.
     #[serde(rename = "coveredTo")]
     pub covered_to: String,
     #[serde(rename = "createdAt")]
     pub created_at: String,
-    /// Minute, hour, day of the month, month, day of the week.
+    /// A cron expression: minute, hour, day of month, month and day of week.
     pub cron: String,
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
     #[serde(rename = "dateCells", skip_serializing_if = "Option::is_none")]
     pub date_cells: Option<bool>,
     pub format: CdrExportFormat,
     pub id: String,
-    /// The end of what the next export covers.
+    /// The end of the period that the next export covers.
     #[serde(rename = "nextAt")]
     pub next_at: String,
-    /// The application whose `cdr_url` is told of each.
+    /// The application whose `cdr_url` is notified of each export.
     #[serde(rename = "notifyApplication", skip_serializing_if = "Option::is_none")]
     pub notify_application: Option<String>,
-    /// The zone of these.
+    /// The time zone of `cron`.
     pub zone: String,
 }
 
-/// A schedule that is wanted.
+/// The export schedule to create.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CdrExportScheduleOrder {
-    /// The same as those of the list. `since` and `until` are the schedule's: each export covers what
-    /// began since the one before.
+    /// The same filters as in the CDR search. The schedule sets `since` and `until`: each export covers
+    /// the calls that started since the previous one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub conditions: Option<CdrConditions>,
-    /// Minute, hour, day of the month, month, day of the week: `0 2 * * *` is two o'clock each night.
+    /// Minute, hour, day of month, month and day of week. `0 2 * * *` runs daily at 02:00.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cron: Option<String>,
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
     #[serde(rename = "dateCells", skip_serializing_if = "Option::is_none")]
     pub date_cells: Option<bool>,
-    /// `push` needs the scope `deliveries:resend` besides.
+    /// The output format. `push` also requires the `deliveries:resend` scope.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub format: Option<CdrExportFormat>,
-    /// An application's `appSid`: its `cdr_url` gets the signed callback `cdr.export` when an export is
-    /// ready, or has failed. Needs the scope `deliveries:resend` besides.
+    /// The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when an
+    /// export is ready or fails. Also requires the `deliveries:resend` scope.
     #[serde(rename = "notifyApplication", skip_serializing_if = "Option::is_none")]
     pub notify_application: Option<String>,
-    /// The zone of these, such as `Asia/Shanghai`; absent: the account's.
+    /// The time zone of `cron`, such as `Asia/Shanghai`. Default: the account's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub zone: Option<String>,
 }
@@ -1803,7 +1802,7 @@ pub struct CdrExportSchedules {
     pub schedules: Vec<CdrExportSchedule>,
 }
 
-/// A file's format.
+/// A file format.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum CdrFileFormat {
     #[default]
@@ -1833,42 +1832,42 @@ impl CdrFileFormat {
 pub struct CdrPage {
     /// Newest first.
     pub cdrs: Vec<CallDetailRecord>,
-    /// Where the next page begins; absent behind the last record. A page may be short, even empty, and
-    /// have one: see `scannedUntil`.
+    /// The cursor for the next page. Absent after the last record. A short or empty page can still have
+    /// one; see `scannedUntil`.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
-    /// Conditions without an index left so many records out that the page ended here before it was
-    /// full: everything that began after this time has been looked at.
+    /// Set if unindexed filters reached the scan limit before the page was full. All records that
+    /// started after this time have been scanned.
     #[serde(rename = "scannedUntil", skip_serializing_if = "Option::is_none")]
     pub scanned_until: Option<String>,
 }
 
-/// What is to be pushed: records by `ids`, or else all that the other conditions pick.
+/// The records to resend: those in `ids`, or otherwise all that match the filters.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CdrPush {
-    /// Of this application.
+    /// Filter by application.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub application: Option<String>,
     /// Up to 500, each a `conversationSid`, `callSid` or `callid`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ids: Option<Vec<String>>,
-    /// Begun at this time or later (RFC 3339).
+    /// Started at or after this time (RFC 3339).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since: Option<String>,
-    /// Begun before this time (RFC 3339).
+    /// Started before this time (RFC 3339).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<String>,
 }
 
-/// What a push came to.
+/// The result of a CDR resend.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CdrPushed {
-    /// The `webhook-id` of each callback that is on its way.
+    /// The `webhook-id` of each queued callback.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub callbacks: Option<Vec<String>>,
-    /// Of a range: it is pushed in the background, and its progress can be read there.
+    /// For a range, the background export that sends it and reports progress.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub export: Option<CdrExport>,
 }
@@ -1878,15 +1877,15 @@ pub struct CdrPushed {
 #[serde(default)]
 pub struct Choice {
     pub name: String,
-    /// Its AccountSid; empty for the platform itself.
+    /// The AccountSid. Empty for the platform itself.
     pub sid: String,
 }
 
-/// RFC 9457, with the accounts to choose from.
+/// An error response (RFC 9457) with the accounts to choose from.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Choices {
-    /// For `account` of the next try.
+    /// Send one of these as `account` in the next request.
     pub accounts: Vec<Choice>,
     pub code: String,
     #[serde(rename = "errorCode")]
@@ -1896,120 +1895,121 @@ pub struct Choices {
     pub r#type: String,
 }
 
-/// Parts calls by what is known of them.
+/// Branches on a call variable.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ChooseStepDocument {
-    /// What is looked at: `caller`, `called`, or what a step has kept.
+    /// The value to test: `caller`, `called` or a variable stored by a step.
     pub by: String,
-    /// The step for each value; one that ends in `*` holds for all that begin so. The longest that fits counts.
+    /// The next step for each value. A value ending in `*` matches by prefix. The longest match wins.
     pub cases: std::collections::BTreeMap<String, String>,
-    /// The step for all others.
+    /// The next step if nothing matches.
     pub otherwise: String,
 }
 
-/// Connects two phones: the caller is rung first, then, on its behalf, the callee. Every scalar may
-/// be written as a string or a number.
+/// Rings the caller, then the callee, and connects them. Scalar values can be strings or numbers.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Click2Call {
     /// The number that the caller is connected to.
     pub callee: String,
-    /// The line number that the callee sees; absent: as above.
+    /// The caller ID shown to the callee. Default: the application's first allowed caller ID.
     #[serde(rename = "calleeCli", skip_serializing_if = "Option::is_none")]
     pub callee_cli: Option<String>,
     /// Addition: the name of a caller-ID pool, instead of `calleeCli`.
     #[serde(rename = "calleeCliPool", skip_serializing_if = "Option::is_none")]
     pub callee_cli_pool: Option<String>,
-    /// What the callee alone hears after it has answered, before the two are connected.
+    /// The audio played only to the callee, after answering and before the parties are connected.
     #[serde(rename = "calleeVoice", skip_serializing_if = "Option::is_none")]
     pub callee_voice: Option<String>,
-    /// The number of who is rung first: a mobile, a landline with its area code, 400/800 and service
-    /// numbers. Also taken: +86, 0086 or 86 in front, spaces, hyphens, parentheses.
+    /// The number to ring first: a mobile, a landline with area code, or a 400, 800 or service number.
+    /// A +86, 0086 or 86 prefix, spaces, hyphens and parentheses are accepted.
     pub caller: String,
-    /// The line number that the caller sees. Absent: the account's first one that the application may
-    /// show.
+    /// The caller ID shown to the caller. Default: the application's first allowed caller ID.
     #[serde(rename = "callerCli", skip_serializing_if = "Option::is_none")]
     pub caller_cli: Option<String>,
     /// Addition: the name of a caller-ID pool, instead of `callerCli`.
     #[serde(rename = "callerCliPool", skip_serializing_if = "Option::is_none")]
     pub caller_cli_pool: Option<String>,
-    /// What the caller alone hears meanwhile.
+    /// The audio played only to the caller during `calleeVoice`.
     #[serde(rename = "callerVoice", skip_serializing_if = "Option::is_none")]
     pub caller_voice: Option<String>,
-    /// Where the call record goes, instead of the application's address.
+    /// The CDR callback URL. Overrides the application's.
     #[serde(rename = "cdrUrl", skip_serializing_if = "Option::is_none")]
     pub cdr_url: Option<String>,
-    /// With `ringbackMode` 1: what the caller hears when the callee is not reached; absent: a spoken
-    /// announcement.
+    /// With `ringbackMode` 1, the audio played to the caller if the callee is not reached. Default: a
+    /// spoken announcement.
     #[serde(rename = "failVoice", skip_serializing_if = "Option::is_none")]
     pub fail_voice: Option<String>,
-    /// A file of the application's media library that the caller hears after it has answered, before
-    /// the callee is called.
+    /// An audio file from the application's media library, played to the caller after answering and
+    /// before the callee is dialled.
     #[serde(rename = "greetVoice", skip_serializing_if = "Option::is_none")]
     pub greet_voice: Option<String>,
-    /// What both hear a minute before `maxDuration` is over, where that is more than 60; absent: a
+    /// The audio played to both parties one minute before `maxDuration`, if that exceeds 60. Default: a
     /// spoken announcement.
     #[serde(rename = "lastMinVoice", skip_serializing_if = "Option::is_none")]
     pub last_min_voice: Option<String>,
-    /// Addition: numbers of those who are called are shown as `138****0001` in callbacks, and to
-    /// readers without the scope `numbers:read`.
+    /// Addition: masks called numbers as `138****0001` in callbacks, and for credentials without the
+    /// `numbers:read` scope.
     #[serde(rename = "maskedCallee", skip_serializing_if = "Option::is_none")]
     pub masked_callee: Option<String>,
-    /// The longest talk in seconds, counted from when the two are connected; absent or 0: no limit.
+    /// Maximum talk time in seconds, from when the parties are connected. Omit it or send 0 for no
+    /// limit.
     #[serde(rename = "maxDuration", skip_serializing_if = "Option::is_none")]
     pub max_duration: Option<String>,
-    /// 0 no recording; 1 from the callee's ringing; 2, or `true`, from its answer.
+    /// 0 does not record. 1 records from when the callee rings. 2 or `true` records from when the
+    /// callee answers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
     /// 0: the caller hears the callee's ringback and failure announcements; 1: the platform's.
     #[serde(rename = "ringbackMode", skip_serializing_if = "Option::is_none")]
     pub ringback_mode: Option<String>,
-    /// With `ringbackMode` 1: what the caller hears while the callee rings; absent: a ringback tone.
+    /// With `ringbackMode` 1, the audio played to the caller while the callee rings. Default: a
+    /// ringback tone.
     #[serde(rename = "ringbackVoice", skip_serializing_if = "Option::is_none")]
     pub ringback_voice: Option<String>,
-    /// Where status callbacks go, instead of the application's address.
+    /// The status callback URL. Overrides the application's.
     #[serde(rename = "statusUrl", skip_serializing_if = "Option::is_none")]
     pub status_url: Option<String>,
-    /// Your own text, at most 256 bytes of UTF-8; comes back in the callbacks.
+    /// Your own data, returned in callbacks. At most 256 bytes of UTF-8.
     #[serde(rename = "userData", skip_serializing_if = "Option::is_none")]
     pub user_data: Option<String>,
 }
 
-/// Takes digits of the caller.
+/// Collects digits from the caller.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CollectStepDocument {
-    /// The key that ends them; absent: `#`.
+    /// The key that ends input. Default: `#`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub end_key: Option<String>,
-    /// Under which name they are known from then on, here and to the customer's programs.
+    /// The variable that stores the digits, for later steps and your backend.
     pub keep_as: String,
-    /// The most digits, after which it waits for no more; absent: 32.
+    /// Maximum number of digits, at which collection ends. Default: 32.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_digits: Option<i64>,
-    /// The fewest digits; absent: 1.
+    /// Minimum number of digits. Default: 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub min_digits: Option<i64>,
-    /// The step after it.
+    /// The next step.
     pub next: String,
-    /// The step for whoever has given too few.
+    /// The next step if too few digits are entered.
     pub otherwise: String,
-    /// What is said.
+    /// The message to play.
     pub say: Vec<SayDocument>,
-    /// How often it is asked; absent: 2.
+    /// How many times to prompt. Default: 2.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub times: Option<i64>,
-    /// How long the next digit is waited for, seconds; absent: 5.
+    /// Seconds to wait for the next digit. Default: 5.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wait_s: Option<i64>,
 }
 
-/// The configuration that the node works with.
+/// The node's active configuration.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ConfigStatus {
-    /// Rises with every change.
+    /// Increases with each change.
     pub version: i64,
 }
 
@@ -2043,20 +2043,20 @@ impl ContentType {
     }
 }
 
-/// The whole story of a conversation.
+/// A conversation with its events.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Conversation {
     #[serde(rename = "conversationId")]
     pub conversation_id: String,
-    /// In the order in which they happened.
+    /// In chronological order.
     pub events: Vec<TimelineEvent>,
-    /// Where its SIP messages are, if they were kept.
+    /// The location of the SIP trace, if it was stored.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub sip: Option<String>,
 }
 
-/// What may be asked of one conversation.
+/// An action on a conversation.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "action")]
 pub enum ConversationAction {
@@ -2070,43 +2070,43 @@ pub enum ConversationAction {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ConversationAnswer {
-    /// Addition, of addCall: the third party's call.
+    /// Addition: for `addCall`, the third party's call ID.
     #[serde(rename = "callSid", skip_serializing_if = "Option::is_none")]
     pub call_sid: Option<String>,
     /// The conversation.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub conversation: Option<ConversationRecord>,
-    /// The conversation's identifier; present when a call was accepted.
+    /// The conversation ID. Present if a call was accepted.
     #[serde(rename = "conversationSid", skip_serializing_if = "Option::is_none")]
     pub conversation_sid: Option<String>,
-    /// Addition: what exactly is wrong, where, and what was expected.
+    /// Addition: what was wrong, where, and what was expected.
     #[serde(rename = "errorDetail", skip_serializing_if = "Option::is_none")]
     pub error_detail: Option<String>,
-    /// `00000` success; else the five digits of the failure, explained at /docs/errors.
+    /// `00000` for success, otherwise a five-digit error code. See /docs/errors.
     #[serde(rename = "statusCode")]
     pub status_code: String,
-    /// `success`, or what is wrong in a few words.
+    /// `success`, or a short error message.
     #[serde(rename = "statusMsg")]
     pub status_msg: String,
 }
 
-/// The envelope of every answer.
+/// The envelope of every response.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ConversationEnvelope {
-    /// Addition, of addCall: the third party's call.
+    /// Addition: for `addCall`, the third party's call ID.
     #[serde(rename = "callSid", skip_serializing_if = "Option::is_none")]
     pub call_sid: Option<String>,
-    /// The conversation's identifier; present when a call was accepted.
+    /// The conversation ID. Present if a call was accepted.
     #[serde(rename = "conversationSid", skip_serializing_if = "Option::is_none")]
     pub conversation_sid: Option<String>,
-    /// Addition: what exactly is wrong, where, and what was expected.
+    /// Addition: what was wrong, where, and what was expected.
     #[serde(rename = "errorDetail", skip_serializing_if = "Option::is_none")]
     pub error_detail: Option<String>,
-    /// `00000` success; else the five digits of the failure, explained at /docs/errors.
+    /// `00000` for success, otherwise a five-digit error code. See /docs/errors.
     #[serde(rename = "statusCode")]
     pub status_code: String,
-    /// `success`, or what is wrong in a few words.
+    /// `success`, or a short error message.
     #[serde(rename = "statusMsg")]
     pub status_msg: String,
 }
@@ -2125,11 +2125,11 @@ pub struct ConversationLeg {
     /// `initiated`, `ringing`, `answered`, `completed`; `""` before it is dialled.
     #[serde(rename = "callStatus")]
     pub call_status: String,
-    /// `completed`, `no-answer`, `time-out` or `failed`; known once it is over.
+    /// `completed`, `no-answer`, `time-out` or `failed`, once the leg has ended.
     pub cause: String,
-    /// Seconds from the answer to the end.
+    /// Talk time in seconds, from answer to hang-up.
     pub duration: String,
-    /// The line number shown.
+    /// The caller ID.
     pub from: String,
     #[serde(rename = "ringTime")]
     pub ring_time: String,
@@ -2143,51 +2143,51 @@ pub struct ConversationLeg {
     pub to: String,
 }
 
-/// A conversation, waiting, under way or over.
+/// A queued, active or ended conversation.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ConversationRecord {
     #[serde(rename = "accountSid")]
     pub account_sid: String,
-    /// The SoftVersion of the path that it came on.
+    /// The SoftVersion in the request path.
     #[serde(rename = "apiVersion")]
     pub api_version: String,
     #[serde(rename = "appSid")]
     pub app_sid: String,
-    /// When the two were connected.
+    /// When the parties were connected.
     #[serde(rename = "bridgeTime")]
     pub bridge_time: String,
-    /// `0` to `5`, as in the call record; known once it is `ended`.
+    /// The hang-up reason, `0` to `5`, as in the CDR. Set once the state is `ended`.
     #[serde(rename = "byeType")]
     pub bye_type: String,
-    /// In the order in which they were dialled.
+    /// In dialling order.
     pub calls: Vec<ConversationLeg>,
     #[serde(rename = "conversationSid")]
     pub conversation_sid: String,
     /// When it was accepted.
     #[serde(rename = "createTime")]
     pub create_time: String,
-    /// When it was over.
+    /// When it ended.
     #[serde(rename = "endTime")]
     pub end_time: String,
     /// `caller`, `callee`, `third_party`, `api`, `time_limit` or `platform`.
     #[serde(rename = "endedBy")]
     pub ended_by: String,
-    /// Why it ended, in one word.
+    /// A one-word hang-up reason.
     #[serde(rename = "hangupReason")]
     pub hangup_reason: String,
-    /// Seconds.
+    /// The recording's duration, in seconds.
     #[serde(rename = "recordingDuration")]
     pub recording_duration: String,
     #[serde(rename = "recordingSid")]
     pub recording_sid: String,
-    /// A fresh link, once the recording can be had.
+    /// A new link to the recording, once it is ready.
     #[serde(rename = "recordingUrl")]
     pub recording_url: String,
     /// `waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way` (on
     /// another node) or `ended`.
     pub state: String,
-    /// What has happened so far, in order.
+    /// The events so far, in order.
     pub timeline: Vec<ConversationTimelineEntry>,
     #[serde(rename = "userData")]
     pub user_data: String,
@@ -2199,11 +2199,11 @@ pub struct ConversationRecord {
 pub struct ConversationSip {
     #[serde(rename = "conversationId")]
     pub conversation_id: String,
-    /// How many messages were not kept for want of room.
+    /// The number of messages dropped at the size limit.
     pub dropped: u32,
-    /// The calls and their tries that messages are of.
+    /// The calls and attempts that the messages belong to.
     pub legs: Vec<SipLeg>,
-    /// In the order in which they went.
+    /// In chronological order.
     pub messages: Vec<SipMessage>,
 }
 
@@ -2227,62 +2227,62 @@ pub struct ConversationSummary {
     pub ended_by: String,
     #[serde(rename = "hangupReason")]
     pub hangup_reason: String,
-    /// As in a conversation.
+    /// The conversation's state, with the same values as in a single conversation.
     pub state: String,
     #[serde(rename = "userData")]
     pub user_data: String,
 }
 
-/// Everything of one conversation.
+/// A conversation's complete history.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ConversationTimeline {
     pub conversation: TimelineHead,
-    /// Its callbacks in the order in which they were caused, each with every attempt.
+    /// The callbacks in order of creation, each with all its attempts.
     pub deliveries: Vec<CallbackDelivery>,
-    /// What happened, in order of time.
+    /// The events, in chronological order.
     pub events: Vec<ConversationTimelineEvent>,
-    /// By their places in the conversation.
+    /// Sorted by position in the conversation.
     pub legs: Vec<TimelineLeg>,
     pub recordings: Vec<Recording>,
 }
 
-/// One thing that happened.
+/// A timeline event.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ConversationTimelineEntry {
-    /// Whose leg it happened to; `""` where it concerns all.
+    /// The event's leg, or `""` if it concerns the whole conversation.
     #[serde(rename = "callSeq")]
     pub call_seq: String,
-    /// What else is known of it; depends on `event`.
+    /// Event details, which depend on `event`.
     pub detail: serde_json::Value,
-    /// What: `dialling`, `ringing`, `answered`, `connected`, `recording_started`, `ended`,
+    /// The event type: `dialling`, `ringing`, `answered`, `connected`, `recording_started`, `ended`,
     /// `talk_finished`, …
     pub event: String,
-    /// Its place in the conversation, from 0.
+    /// The position in the conversation, from 0.
     pub seq: String,
     pub timestamp: String,
 }
 
-/// One thing that happened.
+/// A timeline event.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ConversationTimelineEvent {
     pub at: String,
-    /// What else is known of it; depends on `kind`.
+    /// Event details, which depend on `kind`.
     pub detail: serde_json::Value,
-    /// What: `accepted`, `gate_decided`, `dialling`, `ringing`, `answered`, `key_pressed`, …,
+    /// The event type: `accepted`, `gate_decided`, `dialling`, `ringing`, `answered`, `key_pressed`, …,
     /// `media_measured`, `callback_delivered`, `callback_failed`.
     pub kind: String,
-    /// Whose leg it happened to: the `leg` of one of `legs`.
+    /// The event's leg, matching `leg` in `legs`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub leg: Option<u32>,
-    /// Since the first event.
+    /// Milliseconds since the first event.
     #[serde(rename = "offsetMs")]
     pub offset_ms: i64,
-    /// Its number: the same in every answer, and no other's in this conversation. Order is by time.
+    /// A stable number, unique in the conversation. Events are sorted by time, not by this number.
     pub seq: u32,
-    /// In words.
+    /// A readable description.
     pub title: Bilingual,
 }
 
@@ -2290,47 +2290,47 @@ pub struct ConversationTimelineEvent {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ConversationsAnswer {
-    /// Addition, of addCall: the third party's call.
+    /// Addition: for `addCall`, the third party's call ID.
     #[serde(rename = "callSid", skip_serializing_if = "Option::is_none")]
     pub call_sid: Option<String>,
-    /// The conversation's identifier; present when a call was accepted.
+    /// The conversation ID. Present if a call was accepted.
     #[serde(rename = "conversationSid", skip_serializing_if = "Option::is_none")]
     pub conversation_sid: Option<String>,
-    /// Newest first, those that run too.
+    /// Newest first, including active conversations.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub conversations: Option<Vec<ConversationSummary>>,
-    /// Addition: what exactly is wrong, where, and what was expected.
+    /// Addition: what was wrong, where, and what was expected.
     #[serde(rename = "errorDetail", skip_serializing_if = "Option::is_none")]
     pub error_detail: Option<String>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
-    /// `00000` success; else the five digits of the failure, explained at /docs/errors.
+    /// `00000` for success, otherwise a five-digit error code. See /docs/errors.
     #[serde(rename = "statusCode")]
     pub status_code: String,
-    /// `success`, or what is wrong in a few words.
+    /// `success`, or a short error message.
     #[serde(rename = "statusMsg")]
     pub status_msg: String,
 }
 
-/// Who signs in.
+/// Sign-in credentials.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Credentials {
-    /// The AccountSid, where the address is a user of several accounts: the answer 409 lists them.
+    /// The AccountSid, if the email address belongs to several accounts. The 409 response lists them.
     /// Empty for the platform itself.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub account: Option<String>,
-    /// The six digits of the second factor, or a recovery code.
+    /// The six-digit two-factor code, or a recovery code.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub code: Option<String>,
-    /// The user's address.
+    /// The user's email address.
     pub email: String,
-    /// Their password.
+    /// The user's password.
     pub password: String,
 }
 
-/// Where the rows are.
+/// The database status.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DatabaseStatus {
@@ -2339,32 +2339,32 @@ pub struct DatabaseStatus {
     pub kind: String,
 }
 
-/// Work that was given up.
+/// A job that was abandoned.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DeadLetter {
-    /// When it was given up.
+    /// When it was abandoned.
     pub at: String,
-    /// How often it was tried.
+    /// The number of attempts.
     pub attempts: u32,
-    /// What went wrong last.
+    /// The last error.
     pub error: String,
-    /// Whether it is begun no more until you say so, because its process ended in its midst again
-    /// and again. Other work goes on with its schedule, and leaves the list when it goes well.
+    /// Whether the job is held until you retry it, because its process crashed repeatedly. Other jobs
+    /// keep their schedule and leave the list when they succeed.
     pub held: bool,
     pub id: String,
-    /// The identifiers that it carries; empty for work that comes again and is always the same.
+    /// The IDs in the job's payload. Empty for periodic jobs without parameters.
     pub payload: serde_json::Value,
     pub queue: String,
-    /// Since when it failed.
+    /// When it first failed.
     pub since: String,
 }
 
-/// A page of work that was given up.
+/// A page of dead letters.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DeadLetterPage {
-    /// The latest first.
+    /// Newest first.
     #[serde(rename = "deadLetters")]
     pub dead_letters: Vec<DeadLetter>,
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
@@ -2377,12 +2377,12 @@ pub struct DeadLetterPage {
 pub struct DeliveryPage {
     /// Newest first.
     pub deliveries: Vec<CallbackDelivery>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
 }
 
-/// How far a delivery is.
+/// The delivery status.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DeliveryState {
     #[default]
@@ -2409,25 +2409,25 @@ impl DeliveryState {
     }
 }
 
-/// Where a call goes: exactly one of these.
+/// A call destination. Set exactly one field.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DestinationDocument {
-    /// To one agent, wherever he is reached.
+    /// Route to an agent's current phone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub agent: Option<String>,
-    /// Through a flow.
+    /// Route to a flow.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub flow: Option<String>,
-    /// To a telephone outside.
+    /// Route to an external number.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub number: Option<String>,
-    /// To a queue, for its agents.
+    /// Route to a queue.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue: Option<String>,
 }
 
-/// Room on a disk, bytes.
+/// Disk space, in bytes.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DiskStatus {
@@ -2435,53 +2435,53 @@ pub struct DiskStatus {
     pub total: u64,
 }
 
-/// A number of the list.
+/// A do-not-call entry.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DoNotCall {
     #[serde(rename = "addedAt")]
     pub added_at: String,
-    /// The credential that put it there.
+    /// The credential that added it.
     #[serde(rename = "addedBy")]
     pub added_by: String,
     pub note: String,
-    /// National form.
+    /// The number in national format.
     pub number: String,
 }
 
-/// A page of the list.
+/// A page of the do-not-call list.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct DoNotCallPage {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     /// Newest first.
     pub numbers: Vec<DoNotCall>,
 }
 
-/// The envelope of every answer.
+/// The envelope of every response.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Envelope {
-    /// The call's identifier; present when a call was accepted.
+    /// The call ID. Present if a call was accepted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub callid: Option<String>,
-    /// Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-    /// catalogue is at /docs/errors.
+    /// Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+    /// /docs/errors.
     #[serde(rename = "errorCode", skip_serializing_if = "Option::is_none")]
     pub error_code: Option<String>,
-    /// Addition: what exactly is wrong, where, and what was expected.
+    /// Addition: what was wrong, where, and what was expected.
     #[serde(rename = "errorDetail", skip_serializing_if = "Option::is_none")]
     pub error_detail: Option<String>,
-    /// The request's identifier.
+    /// The request ID.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requestid: Option<String>,
-    /// `0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-    /// refused inside the platform; `-6` every line that may be used is down.
+    /// `0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+    /// invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
     #[serde(rename = "statusCode")]
     pub status_code: String,
-    /// `succ`, or what is wrong in a few words.
+    /// `succ`, or a short error message.
     pub statusmsg: String,
 }
 
@@ -2497,15 +2497,15 @@ pub struct FailedConversation {
     /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     pub kind: String,
     pub reason: Bilingual,
-    /// Who was not reached.
+    /// The number that was not reached.
     pub to: String,
 }
 
-/// A URL with callbacks that are being retried, were given up or are held back.
+/// A URL with callbacks that are retrying, have failed or are held.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FailingReceiver {
-    /// Nothing is sent there until its callbacks are sent again.
+    /// Whether delivery to this URL is suspended until its callbacks are resent.
     pub disabled: bool,
     #[serde(rename = "lastError", skip_serializing_if = "Option::is_none")]
     pub last_error: Option<String>,
@@ -2515,28 +2515,28 @@ pub struct FailingReceiver {
     pub url: String,
 }
 
-/// The first code.
+/// A two-factor confirmation.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FirstCode {
-    /// The six digits that the app shows.
+    /// The six-digit code from the app.
     pub code: String,
 }
 
-/// What a caller goes through before somebody talks to him (IVR): steps that lead to one another.
+/// An IVR flow: linked steps that handle a call before it reaches an agent.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FlowDocument {
-    /// In whose media library its recordings lie; needed where it names one.
+    /// The application whose media library has the audio files. Required if the flow plays any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub application: Option<String>,
-    /// Its name.
+    /// The name.
     pub name: String,
     /// The first step.
     pub start: String,
     /// The steps by name.
     pub steps: std::collections::BTreeMap<String, StepDocument>,
-    /// For people.
+    /// A display name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub title: Option<String>,
 }
@@ -2596,22 +2596,22 @@ pub struct FlowProblem {
 #[serde(default)]
 pub struct FlowResource {
     pub document: FlowDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FlowResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<FlowResource>,
@@ -2702,17 +2702,17 @@ pub struct FlowVersionList {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FlowWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: FlowResource,
 }
 
-/// Who forgot their password.
+/// A password reset request.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ForgottenPassword {
-    /// The address that they sign in with.
+    /// The user's email address.
     pub email: String,
 }
 
@@ -2720,12 +2720,12 @@ pub struct ForgottenPassword {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct HangUpStepDocument {
-    /// What is said before; absent: nothing.
+    /// The message played first. Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub say: Option<Vec<SayDocument>>,
 }
 
-/// Hours of a date.
+/// A time range within a day.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct HoursDocument {
@@ -2735,26 +2735,26 @@ pub struct HoursDocument {
     pub to: String,
 }
 
-/// Parts business hours from the rest.
+/// Branches on business hours.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct HoursStepDocument {
-    /// The step outside of them.
+    /// The next step outside business hours.
     pub closed: String,
-    /// The step on special days without hours; absent: as `closed`.
+    /// The next step on special days without hours. Default: the same as `closed`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub holiday: Option<String>,
-    /// The step within its hours.
+    /// The next step during business hours.
     pub open: String,
     /// The schedule.
     pub schedule: String,
 }
 
-/// A number under which an account can be called (a DID).
+/// An inbound number (DID) of an account.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct InboundNumberDocument {
-    /// Whose callbacks tell of its calls, and whose call records they are.
+    /// The application that receives its callbacks and owns its call records.
     pub application: String,
     /// A pool to choose the caller ID of outgoing legs from. Default: show this number.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -2762,15 +2762,15 @@ pub struct InboundNumberDocument {
     /// Whether to mask callers' numbers in callbacks, events and records. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mask_numbers: Option<bool>,
-    /// For people: `Hotline`.
+    /// A display name, such as `Hotline`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// The number, as carriers may write it; calls find it in any spelling.
+    /// The phone number. Inbound calls match it in any format.
     pub number: String,
-    /// Where its calls go; absent: the application's back end is told and steers them.
+    /// The destination of its calls. Default: the application's backend is notified and routes them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<DestinationDocument>,
-    /// The trunks over which calls to it come; absent: any.
+    /// The trunks that deliver its calls. Default: any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trunks: Option<Vec<String>>,
 }
@@ -2779,22 +2779,22 @@ pub struct InboundNumberDocument {
 #[serde(default)]
 pub struct InboundNumberResource {
     pub document: InboundNumberDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct InboundNumberResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<InboundNumberResource>,
@@ -2803,13 +2803,13 @@ pub struct InboundNumberResources {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct InboundNumberWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: InboundNumberResource,
 }
 
-/// An invitation that was not used yet.
+/// A pending invitation.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Invitation {
@@ -2819,7 +2819,7 @@ pub struct Invitation {
     #[serde(rename = "expiresAt")]
     pub expires_at: String,
     pub id: String,
-    /// Who made it.
+    /// The creator of the invitation.
     #[serde(rename = "invitedBy")]
     pub invited_by: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -2834,10 +2834,10 @@ pub struct InvitationLink {
     pub email: String,
     #[serde(rename = "expiresAt")]
     pub expires_at: String,
-    /// By which it is withdrawn.
+    /// The ID used to revoke the invitation.
     pub id: String,
     pub role: Role,
-    /// For the one who is invited only. It is shown this once.
+    /// The link, for the invited user only. It is returned only once.
     pub url: String,
 }
 
@@ -2845,40 +2845,41 @@ pub struct InvitationLink {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct InvitationList {
-    /// Those that were not used yet, the newest first.
+    /// Pending invitations, newest first.
     pub invitations: Vec<Invitation>,
 }
 
-/// A queue of background work, on all nodes.
+/// A background job queue, across all nodes.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct JobQueue {
-    /// How often it went well since the platform was set up.
+    /// The number of successful runs since installation.
     pub done: u64,
-    /// How often its job comes again by itself, seconds; absent: when there is a reason.
+    /// The interval of a periodic job, in seconds. Absent if the job runs on demand.
     #[serde(rename = "everyS", skip_serializing_if = "Option::is_none")]
     pub every_s: Option<u32>,
     pub failed: u64,
     #[serde(rename = "lastDurationMs", skip_serializing_if = "Option::is_none")]
     pub last_duration_ms: Option<u64>,
-    /// What went wrong last; it may have gone well since.
+    /// The last error. Later runs may have succeeded.
     #[serde(rename = "lastError", skip_serializing_if = "Option::is_none")]
     pub last_error: Option<String>,
     #[serde(rename = "lastErrorAt", skip_serializing_if = "Option::is_none")]
     pub last_error_at: Option<String>,
-    /// When one began last.
+    /// When the last run started.
     #[serde(rename = "lastRunAt", skip_serializing_if = "Option::is_none")]
     pub last_run_at: Option<String>,
     pub name: String,
-    /// How long the first of them has been waiting, seconds.
+    /// The wait of the oldest due job, in seconds.
     #[serde(rename = "oldestWaitingS", skip_serializing_if = "Option::is_none")]
     pub oldest_waiting_s: Option<u64>,
     pub running: u64,
-    /// How much is due and not begun: jobs; callbacks of `wake_delivery`; exports of `exports`.
+    /// The number of due jobs that have not started. Counts callbacks for `wake_delivery` and exports
+    /// for `exports`.
     pub waiting: u64,
 }
 
-/// Every queue.
+/// All job queues.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct JobQueues {
@@ -2886,15 +2887,15 @@ pub struct JobQueues {
     pub queues: Vec<JobQueue>,
 }
 
-/// Something that an account has come again.
+/// A recurring campaign or export of an account.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct JobSchedule {
     #[serde(rename = "accountSid")]
     pub account_sid: String,
-    /// Minute, hour, day, month, weekday, in the zone of the account or of the schedule.
+    /// A cron expression (minute, hour, day, month, weekday) in the account's or schedule's time zone.
     pub cron: String,
-    /// The campaign, or the schedule of exports.
+    /// The ID of the campaign or export schedule.
     pub id: String,
     pub kind: ScheduledKind,
     #[serde(rename = "nextAt")]
@@ -2907,7 +2908,7 @@ pub struct JobSchedule {
 pub struct JobSchedulePage {
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
-    /// The next one first.
+    /// Sorted by next run time.
     pub schedules: Vec<JobSchedule>,
 }
 
@@ -2932,40 +2933,40 @@ impl Lang {
     }
 }
 
-/// `limits:` of an account; what is absent is not limited by the account.
+/// An account's limits. An omitted field sets no account-level limit.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LimitsDocument {
-    /// Calls that one callee gets at most on a day of its zone without asking for them: notices, batches and campaigns together.
+    /// Maximum calls to one callee per day in the callee's time zone, across notifications, batches and campaigns.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub calls_per_callee_a_day: Option<i64>,
-    /// The same for a week, from Monday on.
+    /// The same limit per week, starting on Monday.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub calls_per_callee_a_week: Option<i64>,
-    /// Calls at once.
+    /// Maximum concurrent calls.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_calls: Option<i64>,
-    /// New calls a second.
+    /// Maximum new calls per second.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_cps: Option<i64>,
-    /// Calls that may wait for a line; absent: the node's `calls.queue_max_len`.
+    /// Maximum calls waiting for a line. Default: the node's `calls.queue_max_len`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue_max_len: Option<i64>,
 }
 
-/// A link, for whoever holds it.
+/// Details of an invitation or password reset link.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Link {
     /// The account's name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub account: Option<String>,
-    /// For whom it is.
+    /// The recipient's email address.
     pub email: String,
     pub purpose: LinkPurpose,
 }
 
-/// What a link is for.
+/// The purpose of a link.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum LinkPurpose {
     #[default]
@@ -2990,7 +2991,7 @@ impl LinkPurpose {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LinkToken {
-    /// What stands behind `#token=`.
+    /// The value after `#token=` in the link.
     pub token: String,
 }
 
@@ -3012,7 +3013,7 @@ pub struct ListPreview {
     pub rows: Vec<PreviewRow>,
 }
 
-/// A conversation that is under way.
+/// An active conversation.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LiveConversation {
@@ -3025,7 +3026,7 @@ pub struct LiveConversation {
     pub from: Option<String>,
     /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     pub kind: String,
-    /// The node that carries it.
+    /// The node that runs it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,
     /// When its request was accepted.
@@ -3033,11 +3034,11 @@ pub struct LiveConversation {
     pub started_at: String,
     /// `queued` (for a line), `dialing`, `ringing` or `answered`.
     pub state: String,
-    /// Of a click the callee, else whoever is called.
+    /// The called number. For click-to-call, the callee.
     pub to: String,
 }
 
-/// What is under way.
+/// Current call activity.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LiveConversations {
@@ -3045,49 +3046,49 @@ pub struct LiveConversations {
     pub conversations: Vec<LiveConversation>,
 }
 
-/// What is under way.
+/// Current call activity.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LiveLoad {
     pub calls: u64,
     pub conversations: u64,
-    /// The account's limit of calls at a time.
+    /// The account's maximum concurrent calls.
     #[serde(rename = "maxCalls", skip_serializing_if = "Option::is_none")]
     pub max_calls: Option<u32>,
-    /// Calls that wait for a line.
+    /// Calls waiting for a line.
     pub queued: u64,
 }
 
-/// A request and how it was answered. Passwords, tokens, codes and files are removed.
+/// A logged request and its response. Passwords, tokens, codes and files are removed.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LoggedRequest {
-    /// From where it came.
+    /// The client's IP address.
     pub address: String,
     pub at: String,
-    /// What was answered: a `statusCode` of the published surface, or a problem's `code`.
+    /// The published API's `statusCode`, or a problem's `code`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub code: Option<String>,
-    /// The credential that it showed; absent where that was not valid.
+    /// The credential used. Absent if it was invalid.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub credential: Option<String>,
-    /// The five digits of the catalogue of errors, where it failed.
+    /// The five-digit error code, if the request failed.
     #[serde(rename = "errorCode", skip_serializing_if = "Option::is_none")]
     pub error_code: Option<String>,
-    /// The answer's `x-request-id`.
+    /// The response's `x-request-id`.
     pub id: String,
     #[serde(rename = "latencyMs")]
     pub latency_ms: u32,
     pub method: String,
-    /// With its query.
+    /// The path, including the query string.
     pub path: String,
-    /// The beginning of its body, where that was JSON.
+    /// The start of the request body, if it was JSON.
     #[serde(rename = "requestBody", skip_serializing_if = "Option::is_none")]
     pub request_body: Option<String>,
-    /// The `requestid` or `conversationSid` that it was given: its timeline is there.
+    /// The `requestid` or `conversationSid` returned, which identifies the timeline.
     #[serde(rename = "requestId", skip_serializing_if = "Option::is_none")]
     pub request_id: Option<String>,
-    /// The beginning of the answer; not of what was read with success.
+    /// The start of the response body. Omitted for successful reads.
     #[serde(rename = "responseBody", skip_serializing_if = "Option::is_none")]
     pub response_body: Option<String>,
     /// The HTTP status.
@@ -3098,7 +3099,7 @@ pub struct LoggedRequest {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct LoggedRequestPage {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     /// Newest first.
@@ -3109,85 +3110,85 @@ pub struct LoggedRequestPage {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Me {
-    /// The user's account; absent for the platform's operators, who name one in `Yunling-Account`.
+    /// The user's account. Absent for operators, who select one with `Yunling-Account`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub account: Option<AccountName>,
     pub email: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     pub role: Role,
-    /// What they may do there.
+    /// The user's scopes in the account.
     pub scopes: Vec<String>,
-    /// Whether signing in needs a code too.
+    /// Whether two-factor authentication is on.
     #[serde(rename = "secondFactor")]
     pub second_factor: bool,
-    /// The zone of the 14-digit stamps of the account's call records, such as `Asia/Shanghai`.
+    /// The time zone of the 14-digit timestamps in call records, such as `Asia/Shanghai`.
     pub zone: String,
 }
 
-/// A recording of a media library.
+/// An audio file in a media library.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Media {
     pub appid: String,
-    /// The file's size.
+    /// The file size, in bytes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bytes: Option<u64>,
-    /// The file's channels; they are mixed to one.
+    /// The original channel count. Playback is mono.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub channels: Option<u32>,
-    /// What the file is: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`.
+    /// The file format: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub format: Option<String>,
-    /// How long it plays.
+    /// The duration, in milliseconds.
     #[serde(rename = "lengthMs")]
     pub length_ms: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub loudness: Option<MediaLoudness>,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The file's manager: `console`, or `file:` followed by the `yunling apply` set name.
     #[serde(rename = "managedBy")]
     pub managed_by: String,
-    /// What `contents` and `finishvoice` call it.
+    /// The name used in `contents` and `finishvoice`.
     pub name: String,
-    /// Whether it was brought to the usual loudness, -20 LUFS.
+    /// Whether loudness was normalised to -20 LUFS.
     pub normalised: bool,
-    /// The file's sample rate; it is played at 8 kHz.
+    /// The original sample rate. Playback uses 8 kHz.
     #[serde(rename = "rateHz", skip_serializing_if = "Option::is_none")]
     pub rate_hz: Option<u32>,
     /// SHA-256 of the file, hexadecimal.
     pub sha256: String,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
-    /// What its owner should know. Never a reason not to play it.
+    /// Audio quality warnings. They never prevent playback.
     pub warnings: Vec<MediaWarning>,
 }
 
-/// A recording of a media library. Its sound lies apart, under the hash of its file.
+/// An audio file in a media library. The audio is stored separately, under its hash.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MediaDocument {
-    /// What `contents` calls it.
+    /// The name used in `contents`.
     pub name: String,
-    /// Whether it is brought to the usual loudness; absent: it is.
+    /// Whether to normalise loudness. Default: true.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub normalise: Option<bool>,
-    /// SHA-256 of the file, 64 hex digits: one that the account has already. Others are uploaded, or come with `yunling apply`.
+    /// The SHA-256 (64 hex digits) of a file that the account already has. Add new files by upload or with `yunling apply`.
     pub sha256: String,
 }
 
-/// How loud a recording is to the ear: integrated loudness by EBU R 128, of what the telephone carries.
+/// The integrated loudness (EBU R 128) of the telephone-band audio.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MediaLoudness {
-    /// As it is played.
+    /// The playback loudness.
     #[serde(rename = "afterLufs")]
     pub after_lufs: f64,
-    /// As it came.
+    /// The original loudness.
     #[serde(rename = "beforeLufs")]
     pub before_lufs: f64,
-    /// The highest peak as it is played, dB below full scale.
+    /// The true peak at playback, in dB relative to full scale.
     #[serde(rename = "truePeakDbtp")]
     pub true_peak_dbtp: f64,
 }
@@ -3198,24 +3199,24 @@ pub struct MediaLoudness {
 pub struct MediaPage {
     /// By name.
     pub media: Vec<Media>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
 }
 
-/// What we received of a leg, as RFC 3550 measures it.
+/// Reception statistics for a leg (RFC 3550).
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MediaQuality {
     /// Interarrival jitter.
     #[serde(rename = "jitterMs")]
     pub jitter_ms: f64,
-    /// The share that never came.
+    /// Packet loss, in percent.
     #[serde(rename = "lostPercent")]
     pub lost_percent: f64,
-    /// Packets that came.
+    /// Packets received.
     pub packets: u64,
-    /// What the peer says that it lost of ours, if it says so.
+    /// Packet loss reported by the peer, if available.
     #[serde(rename = "reportedLostPercent", skip_serializing_if = "Option::is_none")]
     pub reported_lost_percent: Option<f64>,
     #[serde(rename = "roundTripMs", skip_serializing_if = "Option::is_none")]
@@ -3226,28 +3227,28 @@ pub struct MediaQuality {
 #[serde(default)]
 pub struct MediaResource {
     pub document: MediaDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MediaResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<MediaResource>,
 }
 
-/// Something that the owner of a recording should know.
+/// A warning about an audio file.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MediaWarning {
@@ -3260,34 +3261,34 @@ pub struct MediaWarning {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MediaWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: MediaResource,
 }
 
-/// Lets the caller choose by a key. Keys are heard while it speaks.
+/// Lets the caller choose an option by key. Keys are accepted during the prompt.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MenuStepDocument {
     /// The step for each key: `0` to `9`, `*` or `#`.
     pub keys: std::collections::BTreeMap<String, String>,
-    /// The step for whoever has chosen nothing.
+    /// The next step if no option is chosen.
     pub otherwise: String,
-    /// What is said.
+    /// The message to play.
     pub say: Vec<SayDocument>,
-    /// How often it is said, where no key or a wrong one comes; absent: 2.
+    /// How many times to play the prompt if no valid key is pressed. Default: 2.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub times: Option<i64>,
-    /// How long a key is waited for after it has spoken, seconds; absent: 5.
+    /// Seconds to wait for a key after the prompt. Default: 5.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wait_s: Option<i64>,
-    /// What is said after a key that leads nowhere.
+    /// The message played after an invalid key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wrong_key: Option<Vec<SayDocument>>,
 }
 
-/// Which way a message went.
+/// The direction of a message.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum MessageDirection {
     #[default]
@@ -3308,17 +3309,17 @@ impl MessageDirection {
     }
 }
 
-/// A fresh key.
+/// A newly created API key.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MintedApiKey {
-    /// By which it is revoked.
+    /// The ID used to revoke the key.
     pub id: String,
-    /// The key. It is shown this once and can never be read again.
+    /// The secret key. It is returned only once.
     pub key: String,
 }
 
-/// A secret that was minted.
+/// A generated secret.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct MintedSecret {
@@ -3329,90 +3330,89 @@ pub struct MintedSecret {
     pub secret: String,
 }
 
-/// A key to be minted.
+/// The API key to create.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NewApiKey {
-    /// The only addresses that it may be used from: up to 64 addresses and ranges, such as
-    /// `203.0.113.0/24`, `2001:db8::/32` and `198.51.100.7`. Absent or empty: from everywhere. Browser
-    /// tokens that it mints are not bound by them, because the pages that show those are elsewhere.
+    /// Up to 64 allowed IP addresses or ranges, such as `203.0.113.0/24`, `2001:db8::/32` and
+    /// `198.51.100.7`. If omitted or empty, any address is allowed. The restriction does not apply to
+    /// browser tokens that the key creates.
     #[serde(rename = "allowedAddresses", skip_serializing_if = "Option::is_none")]
     pub allowed_addresses: Option<Vec<String>>,
-    /// For people: what it is for.
+    /// A label that describes the key's purpose.
     pub label: String,
-    /// What it may do; at least one.
+    /// The key's scopes. At least one is required.
     pub scopes: Vec<Scope>,
 }
 
-/// What a token is to allow. Every field may be left out.
+/// Restrictions for a browser token. All fields are optional.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NewBrowserToken {
     /// Lets the page pass the token to PhoneKit as this agent, in place of `pwd`.
     #[serde(rename = "agentNo", skip_serializing_if = "Option::is_none")]
     pub agent_no: Option<String>,
-    /// The only number that the page may call from.
+    /// The only caller number that the page can use.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caller: Option<String>,
-    /// Whom it is for, such as an agent's number in your own system: all tokens of one subject see and
-    /// end the same conversations. Absent: nobody else's.
+    /// The token's user, such as an agent ID in your system. Tokens with the same subject can read and
+    /// end the same conversations. If omitted, the token shares its conversations with no other.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
-    /// How long it holds, seconds: 1 to 3600, 600 where absent.
+    /// The lifetime in seconds, 1 to 3600. Default: 600.
     #[serde(rename = "ttlS", skip_serializing_if = "Option::is_none")]
     pub ttl_s: Option<u32>,
-    /// The `userData` of what the page dials.
+    /// The `userData` for calls placed by the page.
     #[serde(rename = "userData", skip_serializing_if = "Option::is_none")]
     pub user_data: Option<String>,
 }
 
-/// What a campaign says, when, how often, and what callees see.
+/// A campaign's message, schedule, retries and caller IDs.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NewCampaign {
     /// The application.
     pub appid: String,
-    /// What callees see; absent: the application's first caller ID.
+    /// Caller ID selection. Default: the application's first caller ID.
     #[serde(rename = "callerIds", skip_serializing_if = "Option::is_none")]
     pub caller_ids: Option<CampaignCallerIds>,
-    /// How often one callee is called, by all campaigns of the account together.
+    /// Call limits per callee, across all of the account's campaigns.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caps: Option<CampaignCaps>,
     /// URL for result callbacks. By default, the application's current `notice_url`. In an update, omit
     /// it to keep it, or send an empty string to return to the default.
     #[serde(rename = "cdrUrl", skip_serializing_if = "Option::is_none")]
     pub cdr_url: Option<String>,
-    /// What is said, as of a notice; `{name}` in a `content` stands for the column `name` of the
-    /// list.
-    /// Required unless `queue` is set.
+    /// The message, as in a voice notification. `{name}` in a `content` is replaced by the contact
+    /// list's `name` column. Required unless `queue` is set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contents: Option<Vec<CampaignContent>>,
-    /// Makes it a recurring campaign: minute, hour, day of the month, month, day of the week, in the
-    /// zone above. Each time a run of it calls the whole list.
+    /// Makes the campaign recurring: minute, hour, day of month, month and day of week, in `zone`. Each
+    /// run calls the whole list.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cron: Option<String>,
-    /// Nobody is called at or after it; RFC 3339.
+    /// No calls are placed at or after this time (RFC 3339).
     #[serde(rename = "endsAt", skip_serializing_if = "Option::is_none")]
     pub ends_at: Option<String>,
-    /// Where it is told once, as `campaignFinished`, that the campaign is over; absent: nowhere.
+    /// The URL that receives one `campaignFinished` callback when the campaign ends. Default: none.
     #[serde(rename = "finishedUrl", skip_serializing_if = "Option::is_none")]
     pub finished_url: Option<String>,
-    /// The key that confirms.
+    /// The confirmation key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub finishkey: Option<String>,
-    /// The voice file that is played after the confirming key.
+    /// The audio file played after the confirmation key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub finishvoice: Option<String>,
-    /// Dates in the callee's zone on which nobody is called.
+    /// Dates without calls, in the callee's time zone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub holidays: Option<Vec<String>>,
     /// Returned while `cdrUrl` is inherited. A definition sent with the same URL in both fields inherits.
     #[serde(rename = "inheritedCdrUrl", skip_serializing_if = "Option::is_none")]
     pub inherited_cdr_url: Option<String>,
-    /// The language of contents that name none: `zh` or `en`.
+    /// The default language of the contents: `zh` or `en`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<String>,
-    /// For people.
+    /// A display name.
     pub name: String,
     /// Follows the operator's national calendar: no calls on its holidays, and Monday's hours on its
     /// make-up workdays if `windows` cover Monday to Friday.
@@ -3422,37 +3422,37 @@ pub struct NewCampaign {
     /// then an optional greeting, played once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue: Option<String>,
-    /// The key that asks for a replay.
+    /// The replay key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repeatkey: Option<String>,
-    /// When a number is called again; at most one for each kind of call.
+    /// Retry rules, at most one per outcome.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub retries: Option<Vec<CampaignRetry>>,
     /// A `schedules` resource of the account. Calls are made only while it is open, including its
     /// make-up workdays.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schedule: Option<String>,
-    /// Nobody is called before; RFC 3339.
+    /// The earliest time to place calls (RFC 3339).
     #[serde(rename = "startsAt", skip_serializing_if = "Option::is_none")]
     pub starts_at: Option<String>,
-    /// How often it is said, 1 to 3; usually 2.
+    /// The play count, 1 to 3. Default: 2.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub times: Option<u32>,
-    /// What result callbacks echo where a row of the list has no `userdata` of its own.
+    /// Returned in result callbacks for rows without their own `userdata`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub userdata: Option<String>,
-    /// Calling hours in the callee's zone; where there are none, those that the operator allows.
+    /// Calling hours in the callee's time zone. Default: the hours that the operator allows.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub windows: Option<Vec<CallingWindow>>,
-    /// The zone of callees whose number does not tell it; absent: the account's.
+    /// The time zone used if it cannot be derived from the number. Default: the account's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub zone: Option<String>,
-    /// Zones by the beginning of numbers, before those that we know.
+    /// Time zones by number prefix. They override the built-in ones.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub zones: Option<Vec<ZoneOfPrefix>>,
 }
 
-/// What may be asked of an application's conversations.
+/// A request to create a conversation.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "action")]
 pub enum NewConversation {
@@ -3460,36 +3460,36 @@ pub enum NewConversation {
     Click2call(Click2Call),
 }
 
-/// A number for the list.
+/// The number to add to the do-not-call list.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NewDoNotCall {
-    /// Why, for people.
+    /// A note, such as the reason.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,
-    /// In any spelling.
+    /// The phone number, in any format.
     pub number: String,
 }
 
-/// Whom to invite.
+/// The user to invite.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NewInvitation {
     pub email: String,
-    /// For people.
+    /// A display name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// What they will be able to do; nothing that you are not.
+    /// The user's role. It cannot exceed your own permissions.
     pub role: Role,
 }
 
-/// Another password.
+/// A password change.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NewPassword {
-    /// The one that you have.
+    /// The current password.
     pub current: String,
-    /// The one that you want, 8 to 256 characters.
+    /// The new password, 8 to 256 characters.
     pub new: String,
 }
 
@@ -3521,19 +3521,19 @@ pub struct NewQueueCall {
 pub struct NodeStatus {
     #[serde(rename = "isAlive")]
     pub is_alive: bool,
-    /// Whether it is the one that answers.
+    /// Whether this is the responding node.
     #[serde(rename = "isThis")]
     pub is_this: bool,
-    /// Until when it may be taken for alive; renewed every second.
+    /// When the node's lease expires. It is renewed every second.
     #[serde(rename = "leaseUntil")]
     pub lease_until: String,
-    /// Its number.
+    /// The node number.
     pub node: String,
-    /// What it does: some of `api`, `calls`, `workers`.
+    /// The node's roles: any of `api`, `calls` and `workers`.
     pub roles: Vec<String>,
     #[serde(rename = "startedAt", skip_serializing_if = "Option::is_none")]
     pub started_at: Option<String>,
-    /// Of its program.
+    /// The node's software version.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
 }
@@ -3542,226 +3542,224 @@ pub struct NodeStatus {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NoticeAnswer {
-    /// The call's identifier; present when a call was accepted.
+    /// The call ID. Present if a call was accepted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub callid: Option<String>,
-    /// Its calls, newest first.
+    /// The request's calls, newest first.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub calls: Option<Vec<CallRecord>>,
-    /// Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-    /// catalogue is at /docs/errors.
+    /// Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+    /// /docs/errors.
     #[serde(rename = "errorCode", skip_serializing_if = "Option::is_none")]
     pub error_code: Option<String>,
-    /// Addition: what exactly is wrong, where, and what was expected.
+    /// Addition: what was wrong, where, and what was expected.
     #[serde(rename = "errorDetail", skip_serializing_if = "Option::is_none")]
     pub error_detail: Option<String>,
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     /// The request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub request: Option<NoticeRecord>,
-    /// The request's identifier.
+    /// The request ID.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requestid: Option<String>,
-    /// `0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-    /// refused inside the platform; `-6` every line that may be used is down.
+    /// `0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+    /// invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
     #[serde(rename = "statusCode")]
     pub status_code: String,
-    /// `succ`, or what is wrong in a few words.
+    /// `succ`, or a short error message.
     pub statusmsg: String,
 }
 
-/// One thing that is said.
+/// One item of a message.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NoticeContent {
-    /// `voice`: a file of the application's media library. `time`: `YYYY-MM-DD`, `YYYY-MM-DD HH:mm:ss`
-    /// or `HH:mm`. `money`: an amount in yuan with at most 2 decimals. `number`: a cardinal. `digits`:
-    /// digits and letters, one by one.
+    /// `voice`: an audio file in the application's media library. `time`: `YYYY-MM-DD`,
+    /// `YYYY-MM-DD HH:mm:ss` or `HH:mm`. `money`: an amount in yuan with at most 2 decimals. `number`:
+    /// a cardinal number. `digits`: digits and letters, read one by one.
     pub content: String,
-    /// Addition: the language that it is spoken in.
+    /// Addition: the language of this item.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<Lang>,
-    /// What `content` is.
+    /// The type of `content`.
     pub r#type: ContentType,
 }
 
-/// A request that was accepted.
+/// An accepted request.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NoticeRecord {
-    /// The SoftVersion of the path that it came on.
+    /// The SoftVersion in the request path.
     #[serde(rename = "apiVersion")]
     pub api_version: String,
     pub appid: String,
     /// When it was accepted.
     pub createtime: String,
-    /// The line number that the request asked for.
+    /// The requested caller ID.
     pub from: String,
     pub requestid: String,
     /// `accepted`, `expanding`, `cancelled` or `finished`.
     pub state: String,
-    /// As the request gave it.
+    /// The `to` value from the request.
     pub to: String,
     pub userdata: String,
 }
 
-/// A voice notice to one number. Every scalar may be written as a string or a number; unknown fields
-/// are passed over.
+/// A voice notification to one number. Scalar values can be strings or numbers. Unknown fields are
+/// ignored.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct NoticeRequest {
-    /// The application's number.
+    /// The application ID.
     pub appid: String,
-    /// Addition: where the result callback goes, instead of the application's address.
+    /// Addition: the result callback URL. Overrides the application's.
     #[serde(rename = "cdrUrl", skip_serializing_if = "Option::is_none")]
     pub cdr_url: Option<String>,
-    /// What is said, in order.
+    /// The items to play, in order.
     pub contents: Vec<NoticeContent>,
     /// Addition: an extension, sent as DTMF one second after the answer and before the contents. 1 to 32
     /// of `0`-`9`, `*` and `#`; each comma adds a pause of one second.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub extension: Option<String>,
-    /// The key by which the listener confirms. Wins over `repeatkey`.
+    /// The confirmation key. Takes precedence over `repeatkey`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub finishkey: Option<String>,
-    /// A file of the application's media library that is played after `finishkey`.
+    /// An audio file from the application's media library, played after `finishkey`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub finishvoice: Option<String>,
-    /// The line number that the callee sees. Absent: the account's first one that the application
-    /// may show.
+    /// The caller ID. Default: the application's first allowed caller ID.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
     /// Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
     #[serde(rename = "fromPool", skip_serializing_if = "Option::is_none")]
     pub from_pool: Option<String>,
-    /// Addition: the language of contents that name none.
+    /// Addition: the default language of the contents.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<Lang>,
-    /// The key by which the listener hears it again; 10 plays in all at most.
+    /// The replay key. The message plays at most 10 times in total.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repeatkey: Option<String>,
-    /// Addition: as `cdrUrl`, for status callbacks.
+    /// Addition: the status callback URL. Overrides the application's.
     #[serde(rename = "statusUrl", skip_serializing_if = "Option::is_none")]
     pub status_url: Option<String>,
-    /// How often the contents are played unasked.
+    /// The play count, excluding replays that the listener requests.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub times: Option<String>,
-    /// The number to call: a mobile number, or a landline with its area code. Also taken: +86, 0086
-    /// or 86 in front, spaces, hyphens, parentheses.
+    /// The number to call: a mobile, or a landline with area code. A +86, 0086 or 86 prefix, spaces,
+    /// hyphens and parentheses are accepted.
     pub to: String,
-    /// Your own text, at most 4 KiB of UTF-8; comes back in the result callback.
+    /// Your own data, returned in the result callback. At most 4 KiB of UTF-8.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub userdata: Option<String>,
 }
 
-/// Hours of some days of the week.
+/// A time range on given days of the week.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct OpenHoursDocument {
-    /// The days; absent: every day.
+    /// The days of the week. Default: every day.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub days: Option<Vec<String>>,
     /// `HH:MM`
     pub from: String,
-    /// `HH:MM`, later than `from`, up to `24:00`: a night shift is two rows.
+    /// `HH:MM`, later than `from`, up to `24:00`. Use two entries for an overnight range.
     pub to: String,
 }
 
-/// How the account's calls go.
+/// An overview of the account's calls.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Overview {
     pub callbacks: CallbackHealth,
-    /// The hours that were asked for, oldest first, the present one last. They are those of the account's
-    /// zone.
+    /// The requested hours in the account's time zone, oldest first, ending with the current hour.
     pub hours: Vec<CallHour>,
-    /// The conversations that failed last, the latest first.
+    /// Recently failed conversations, newest first.
     pub lately: Vec<FailedConversation>,
     pub live: LiveLoad,
     pub today: CallDay,
 }
 
-/// Your password once more.
+/// A password confirmation.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct OwnPassword {
     pub password: String,
 }
 
-/// A link to set another password.
+/// A password reset link.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PasswordReset {
     #[serde(rename = "expiresAt")]
     pub expires_at: String,
-    /// For this user only. It is shown this once.
+    /// The link, for this user only. It is returned only once.
     pub url: String,
 }
 
-/// Numbers whose time begins within one hour.
+/// Numbers that become due within one hour.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PlannedHour {
-    /// The hour's beginning.
+    /// The start of the hour.
     pub at: String,
     pub numbers: u32,
 }
 
-/// What would become of one number.
+/// The dry-run result for one number.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PlannedNumber {
-    /// Not before.
+    /// The earliest call time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub at: Option<String>,
-    /// The same in words.
+    /// A description of the rule.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub because: Option<String>,
-    /// What it would see.
+    /// The caller ID that would be used.
     #[serde(rename = "callerId", skip_serializing_if = "Option::is_none")]
     pub caller_id: Option<String>,
     /// `called`, `later`, `never` or `refused`.
     pub fate: String,
-    /// National form.
+    /// The number in national format.
     pub number: String,
-    /// The rule that decides.
+    /// The deciding rule.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rule: Option<String>,
 }
 
-/// Says something.
+/// Plays a message.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PlayStepDocument {
-    /// The step after it.
+    /// The next step.
     pub next: String,
-    /// What is said.
+    /// The message to play.
     pub say: Vec<SayDocument>,
 }
 
-/// The limits and usual values in force.
+/// The effective limits and defaults.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Policy {
     pub rules: Vec<PolicyRule>,
 }
 
-/// One of them.
+/// A limit or default.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PolicyRule {
-    /// As documents and settings call it, with its unit: `max_calls`, `ring_ms`.
+    /// The setting's name, including its unit, such as `max_calls` or `ring_ms`.
     pub name: String,
     #[serde(rename = "setBy")]
     pub set_by: PolicySource,
-    /// A number or a text; absent: there is no such limit.
+    /// A number or string. Absent if there is no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<serde_json::Value>,
 }
 
-/// Who set a rule.
+/// The source of a limit or default.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PolicySource {
     #[default]
@@ -3799,61 +3797,61 @@ pub struct PreviewColumn {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PreviewRow {
-    /// National form.
+    /// The number in national format.
     pub number: String,
-    /// For a campaign, each content as it is spoken, or its voice file's name. For the do-not-call list,
-    /// the note.
+    /// For a campaign, each content as it is spoken, or its audio file's name. For the do-not-call
+    /// list, the note.
     pub texts: Vec<String>,
 }
 
-/// RFC 9457.
+/// An error response (RFC 9457).
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Problem {
-    /// The code's stable name.
+    /// The stable error name.
     pub code: String,
-    /// What exactly is wrong and what was expected.
+    /// What was wrong and what was expected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub detail: Option<String>,
-    /// The page that says what to do.
+    /// The page that explains how to fix the error.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub docs: Option<String>,
-    /// The code's five digits.
+    /// The five-digit error code.
     #[serde(rename = "errorCode")]
     pub error_code: String,
-    /// The parameter or field that is wrong.
+    /// The invalid parameter or field.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub field: Option<String>,
-    /// Names this exchange in the operator's log.
+    /// Identifies this request in the operator's log.
     #[serde(rename = "requestId")]
     pub request_id: String,
     /// The HTTP status.
     pub status: u32,
-    /// What is wrong, as the catalogue says it.
+    /// The error's title: in Chinese if `Accept-Language` prefers it, otherwise in English.
     pub title: String,
-    /// Where the catalogue explains it.
+    /// The error's URL in the error catalogue.
     pub r#type: String,
 }
 
-/// The recordings of one language, of which numbers, money, dates and times are put together.
+/// One language's audio clips for speaking numbers, amounts, dates and times.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PromptPack {
     /// `zh` or `en`.
     pub lang: String,
-    /// Under what licence; may be empty.
+    /// The licence. May be empty.
     pub licence: String,
-    /// Its whole sentences.
+    /// The pack's complete sentences.
     pub phrases: Vec<String>,
-    /// Its name and version.
+    /// The pack's name and version.
     pub source: String,
-    /// Who speaks; may be empty.
+    /// The speaker. May be empty.
     pub voice: String,
-    /// What its maker should know.
+    /// Warnings for the pack's author.
     pub warnings: Vec<String>,
 }
 
-/// The voices in force.
+/// The active prompt packs.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct PromptPacks {
@@ -3861,13 +3859,13 @@ pub struct PromptPacks {
     pub prompt_packs: Vec<PromptPack>,
 }
 
-/// A way to sign in besides a password.
+/// A single sign-on provider.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Provider {
     /// For `/api/v1/oidc/{name}/start`.
     pub name: String,
-    /// For the button.
+    /// The label of the sign-in button.
     pub title: String,
 }
 
@@ -3882,12 +3880,12 @@ pub struct QueueCall {
     pub is_call_back: bool,
     /// The queue.
     pub queue: String,
-    /// Its place in the queue, RFC 3339.
+    /// The time that determines its queue position (RFC 3339).
     #[serde(rename = "queuedAt")]
     pub queued_at: String,
     /// The customer's number.
     pub to: String,
-    /// How often it was dialled.
+    /// The number of dial attempts.
     pub tries: i64,
 }
 
@@ -3899,85 +3897,85 @@ pub struct QueueCalls {
     pub calls: Vec<QueueCall>,
 }
 
-/// Where callers wait for an agent. Who takes its calls stands with the agents.
+/// A queue where callers wait for an agent. Membership is set on each agent.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct QueueDocument {
-    /// What the agent hears before he is connected, so that he knows what for.
+    /// The message played to the agent before the call is connected.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub agent_hears: Option<Vec<SayDocument>>,
-    /// What is said in between.
+    /// Announcements played during the wait.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub announcements: Option<Vec<AnnouncementDocument>>,
-    /// After how long any agent of the queue will do, whatever he knows, seconds; absent: never.
+    /// Seconds of waiting after which skill requirements are dropped. Default: never.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub any_skill_after_s: Option<i64>,
-    /// In whose media library its recordings lie; needed where it names one.
+    /// The application whose media library has the audio files. Required if the flow plays any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub application: Option<String>,
-    /// Offers to call back instead of waiting on; absent: no offer.
+    /// Offers waiting callers a call-back. Default: no offer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub call_back: Option<CallBackDocument>,
-    /// What an agent can say of how a call went; absent: he is not asked.
+    /// The dispositions that agents can assign to a call. Default: none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub dispositions: Option<Vec<String>>,
-    /// How long somebody waits at most, seconds; then he goes to `when_late`. Absent: no limit.
+    /// Maximum wait in seconds, after which the caller goes to `when_late`. Default: no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_wait_s: Option<i64>,
-    /// Callers who wait at once; one more goes to `when_full`. Absent: no limit.
+    /// Maximum waiting callers. Further callers go to `when_full`. Default: no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_waiting: Option<i64>,
-    /// What they hear while they wait: a recording, over and over; absent: a ringing tone.
+    /// The hold music, played in a loop. Default: a ringback tone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub music: Option<String>,
-    /// Its name.
+    /// The name.
     pub name: String,
-    /// After so many calls that an agent did not answer he is paused; absent: 1.
+    /// The number of missed calls after which an agent is paused. Default: 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub pause_after_missed: Option<i64>,
-    /// Where an agent takes calls of several queues: those of the higher number first; absent: 5.
+    /// The queue's priority for agents in several queues; higher goes first. Default: 5.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub priority: Option<i64>,
-    /// Whether calls are recorded; absent: yes.
+    /// Whether to record calls. Default: true.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<bool>,
-    /// How long an agent's telephone rings before the next one is asked, seconds; absent: 20.
+    /// Seconds to ring an agent before trying the next. Default: 20.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ring_s: Option<i64>,
-    /// Whoever talked to an agent so many days ago or less gets the same one, if he is free; absent: whoever is free.
+    /// Routes a caller to the agent they spoke to within this many days, if that agent is free. Default: any free agent.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub same_agent_days: Option<i64>,
-    /// When it takes calls; absent: always.
+    /// The schedule during which the queue is open. Default: always open.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub schedule: Option<String>,
-    /// What it is measured by; absent: 80 % within 20 s.
+    /// The service-level target. Default: 80% within 20 seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service_level: Option<ServiceLevelDocument>,
-    /// What an agent has to know, each with how well at least.
+    /// Required skills and minimum levels.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub skills: Option<std::collections::BTreeMap<String, i64>>,
-    /// Whom it asks first among those who are free; absent: who has been idle for longest.
+    /// The routing strategy among free agents. Default: longest idle.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub strategy: Option<String>,
-    /// For people.
+    /// A display name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub title: Option<String>,
-    /// What callers hear first, before they wait.
+    /// The greeting played before the wait.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub welcome: Option<Vec<SayDocument>>,
-    /// Where callers go outside of the schedule; absent: they are told and hung up on.
+    /// The destination outside the schedule. Default: play a message and hang up.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub when_closed: Option<DestinationDocument>,
-    /// Where callers go whom it cannot take; absent: they are told and hung up on.
+    /// The destination when the queue is full. Default: play a message and hang up.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub when_full: Option<DestinationDocument>,
-    /// Where callers go who have waited too long; absent: they are told and hung up on.
+    /// The destination after the maximum wait. Default: play a message and hang up.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub when_late: Option<DestinationDocument>,
-    /// Where callers go while no agent of the queue is on duty; absent: they wait.
+    /// The destination when no agent is on duty. Default: keep waiting.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub when_nobody: Option<DestinationDocument>,
-    /// How long an agent has for the rest of the work after a call before the next one comes, seconds; absent: 0.
+    /// Wrap-up time after each call, in seconds. Default: 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wrap_up_s: Option<i64>,
 }
@@ -4047,22 +4045,22 @@ pub struct QueueReport {
 #[serde(default)]
 pub struct QueueResource {
     pub document: QueueDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct QueueResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<QueueResource>,
@@ -4095,19 +4093,19 @@ pub struct QueueState {
     pub waiting: u64,
 }
 
-/// Lets the caller wait for an agent.
+/// Puts the caller in a queue.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct QueueStepDocument {
-    /// The step where the queue gives the caller up, instead of where the queue would send him.
+    /// The next step on queue overflow. Overrides the queue's own destinations.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub otherwise: Option<String>,
-    /// Before others in the queue: the higher number first; absent: 5.
+    /// The call's priority in the queue; higher goes first. Default: 5.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub priority: Option<i64>,
     /// The queue.
     pub queue: String,
-    /// What the agent has to know besides what the queue asks for, each with how well at least.
+    /// Required skills and minimum levels, in addition to the queue's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub skills: Option<std::collections::BTreeMap<String, i64>>,
 }
@@ -4134,7 +4132,7 @@ pub struct QueueSummary {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct QueueWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: QueueResource,
@@ -4154,21 +4152,21 @@ pub struct Recording {
     pub deleted_at: Option<String>,
     #[serde(rename = "durationMs")]
     pub duration_ms: u64,
-    /// What went wrong.
+    /// The failure reason.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<String>,
-    /// What could not be written in time, and is silent in it.
+    /// Milliseconds of audio that could not be written in time and were replaced by silence.
     #[serde(rename = "lostMs")]
     pub lost_ms: u64,
-    /// The file's length.
+    /// The file size, in bytes.
     pub octets: u64,
     #[serde(rename = "readyAt", skip_serializing_if = "Option::is_none")]
     pub ready_at: Option<String>,
     #[serde(rename = "recordingId")]
     pub recording_id: String,
-    /// `writing`, `ready`, `failed` (there is no file of it) or `deleted`.
+    /// `writing`, `ready`, `failed` (no file) or `deleted`.
     pub state: String,
-    /// A fresh link for whoever has no credentials; it expires.
+    /// A new, expiring download link that needs no credentials.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
 }
@@ -4177,27 +4175,27 @@ pub struct Recording {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RecordingPage {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     /// Newest first.
     pub recordings: Vec<Recording>,
 }
 
-/// For the day when the app is lost.
+/// Recovery codes, for use if the authenticator app is lost.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RecoveryCodes {
-    /// Each is good once in the place of a code. They are shown this once.
+    /// Single-use replacements for a two-factor code. They are returned only once.
     #[serde(rename = "recoveryCodes")]
     pub recovery_codes: Vec<String>,
 }
 
-/// A line that was passed over.
+/// A rejected line.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RejectedLine {
-    /// From 1.
+    /// The line number, from 1.
     pub line: u32,
     pub reason: String,
 }
@@ -4206,9 +4204,9 @@ pub struct RejectedLine {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ReportHour {
-    /// Confirmed ones too.
+    /// Answered calls, including confirmed ones.
     pub answered: u32,
-    /// The hour's beginning.
+    /// The start of the hour.
     pub at: String,
     pub calls: u32,
     pub confirmed: u32,
@@ -4240,33 +4238,32 @@ impl ReportInterval {
     }
 }
 
-/// Which deliveries are to be sent again. Conditions are joined by "and"; `since` or `conversationId`
-/// must be given.
+/// The deliveries to resend. Filters are combined with AND. `since` or `conversationId` is required.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ResendRequest {
-    /// Only those of this conversation.
+    /// Filter by conversation.
     #[serde(rename = "conversationId", skip_serializing_if = "Option::is_none")]
     pub conversation_id: Option<String>,
     /// If true, only failing callbacks. With the state `pending`, those that are being retried.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failing: Option<bool>,
-    /// Caused at this time or later (RFC 3339).
+    /// Created at or after this time (RFC 3339).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since: Option<String>,
-    /// Only those in this state. By default, all failing callbacks.
+    /// Filter by state. Default: all failing callbacks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub state: Option<DeliveryState>,
-    /// Caused before this time (RFC 3339).
+    /// Created before this time (RFC 3339).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<String>,
 }
 
-/// What was done.
+/// The result of a resend.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Resent {
-    /// How many deliveries are due now.
+    /// The number of deliveries queued.
     pub resent: u64,
 }
 
@@ -4274,23 +4271,23 @@ pub struct Resent {
 #[serde(default)]
 pub struct ResourceChanges {
     pub changes: Vec<serde_json::Value>,
-    /// What stands in the way: as long as there is one, nothing can be changed.
+    /// Problems that must be fixed before any change can be applied.
     pub problems: Vec<String>,
 }
 
-/// A caller ID rests when fewer than `below_percent` of its last `over_calls` calls were answered.
+/// Suspends a caller ID when fewer than `below_percent` of its last `over_calls` calls were answered.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RestDocument {
-    /// Percent.
+    /// A percentage.
     pub below_percent: i64,
-    /// With fewer calls it is not judged.
+    /// The number of calls required before the rate is evaluated.
     pub over_calls: i64,
-    /// So long, minutes; then it is judged anew.
+    /// The suspension time in minutes, after which the rate is evaluated again.
     pub rest_min: i64,
 }
 
-/// What a call came to that is tried again.
+/// The call outcome that triggers a retry.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RetryAfter {
     #[default]
@@ -4317,7 +4314,7 @@ impl RetryAfter {
     }
 }
 
-/// What a user may do.
+/// A user role.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Role {
     #[default]
@@ -4350,29 +4347,29 @@ impl Role {
     }
 }
 
-/// A fresh signing secret.
+/// A new signing secret.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RotatedSecret {
-    /// `whsec_` and base64 (Standard Webhooks). It is shown this once and can never be read again.
+    /// `whsec_` followed by Base64 (Standard Webhooks). It is returned only once.
     pub secret: String,
 }
 
-/// A fresh token.
+/// A new token.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RotatedToken {
-    /// The AccountToken. It is shown this once and can never be read again.
+    /// The AccountToken. It is returned only once.
     pub token: String,
 }
 
-/// Which trunks carry calls to the numbers that begin with a prefix; the platform's own.
+/// A platform-wide route, which selects trunks by number prefix.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RouteDocument {
-    /// The beginning of the numbers: `+86139`, `0086139` and `139` are the same; its name among the routes.
+    /// The number prefix, which also identifies the route. `+86139`, `0086139` and `139` are equivalent.
     pub prefix: String,
-    /// The trunks, in the order in which they are tried; of them a call takes those that carry its caller ID.
+    /// The trunks in failover order. A call uses only those that carry its caller ID.
     pub trunks: Vec<String>,
 }
 
@@ -4380,22 +4377,22 @@ pub struct RouteDocument {
 #[serde(default)]
 pub struct RouteResource {
     pub document: RouteDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RouteResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<RouteResource>,
@@ -4404,43 +4401,43 @@ pub struct RouteResources {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct RouteWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: RouteResource,
 }
 
-/// One item of what a caller hears, as in the `contents` of a notice.
+/// One item of a message, as in a notification's `contents`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SayDocument {
-    /// What is said; of a `voice` the file in the application's media library. `{name}` stands for what is known of the call under that name.
+    /// The value to speak, or for `voice` an audio file in the application's media library. `{name}` is replaced by that call variable.
     pub content: String,
-    /// `zh` or `en`; absent: `zh`.
+    /// `zh` or `en`. Default: `zh`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<String>,
     /// `voice`, `time`, `money`, `number` or `digits`.
     pub r#type: String,
 }
 
-/// When somebody is there: business hours, holidays, and working days that make up for them.
+/// Business hours, holidays and make-up workdays.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ScheduleDocument {
-    /// The usual week. A day without hours is closed.
+    /// Weekly hours. A day without hours is closed.
     pub hours: Vec<OpenHoursDocument>,
-    /// Its name.
+    /// The name.
     pub name: String,
     /// Follows the operator's national calendar: closed on its holidays, and open with Monday's hours on its make-up workdays. `special_days` take precedence.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub national_calendar: Option<bool>,
-    /// Dates on which the usual week does not hold. Of two that hold a date the first one counts.
+    /// Dates that override the weekly hours. The first matching entry applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub special_days: Option<Vec<SpecialDaysDocument>>,
-    /// For people.
+    /// A display name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub title: Option<String>,
-    /// The zone of its hours and dates; absent: the account's.
+    /// The time zone of the hours and dates. Default: the account's.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub zone: Option<String>,
 }
@@ -4449,22 +4446,22 @@ pub struct ScheduleDocument {
 #[serde(default)]
 pub struct ScheduleResource {
     pub document: ScheduleDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ScheduleResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<ScheduleResource>,
@@ -4473,13 +4470,13 @@ pub struct ScheduleResources {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ScheduleWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: ScheduleResource,
 }
 
-/// What comes again by a cron schedule.
+/// The type of scheduled work.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ScheduledKind {
     #[default]
@@ -4500,7 +4497,7 @@ impl ScheduledKind {
     }
 }
 
-/// What a key may do.
+/// A permission of an API key.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Scope {
     #[default]
@@ -4560,23 +4557,23 @@ impl Scope {
     }
 }
 
-/// A second factor that waits for its first code.
+/// A two-factor setup that awaits confirmation.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SecondFactor {
-    /// For an authenticator app that takes it by hand.
+    /// The secret, for manual entry in an authenticator app.
     pub secret: String,
-    /// For a QR code.
+    /// The URI to show as a QR code.
     pub uri: String,
 }
 
-/// So many percent of the callers are to be answered within so many seconds.
+/// The target percentage of calls to answer within a given time.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ServiceLevelDocument {
-    /// Percent.
+    /// A percentage.
     pub percent: i64,
-    /// Seconds.
+    /// The time in seconds.
     pub within_s: i64,
 }
 
@@ -4584,35 +4581,35 @@ pub struct ServiceLevelDocument {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Session {
-    /// From where the user signed in.
+    /// The IP address at sign-in.
     pub address: String,
     #[serde(rename = "createdAt")]
     pub created_at: String,
-    /// Whether it is the one that asks.
+    /// Whether this is the current session.
     pub current: bool,
-    /// When it ends if nobody goes on with it.
+    /// When the session expires unless it is refreshed.
     #[serde(rename = "expiresAt")]
     pub expires_at: String,
     pub id: String,
-    /// When it was refreshed the last time.
+    /// When the session was last refreshed.
     #[serde(rename = "lastUsedAt")]
     pub last_used_at: String,
-    /// With which program.
+    /// The browser's user agent.
     #[serde(rename = "userAgent")]
     pub user_agent: String,
 }
 
-/// What is offered.
+/// The session timer values to offer.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SessionIntervalsDocument {
-    /// How long a call may go without a refresh, seconds.
+    /// The session interval, in seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub interval_s: Option<i64>,
-    /// The shortest interval that the peer may ask of us, seconds.
+    /// The minimum session interval accepted from the peer, in seconds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub min_s: Option<i64>,
-    /// Who refreshes; absent: as the peer likes.
+    /// The side that refreshes the session. Default: the peer chooses.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refresher: Option<String>,
 }
@@ -4620,16 +4617,16 @@ pub struct SessionIntervalsDocument {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SessionList {
-    /// Those that are not over, the newest first.
+    /// Active sessions, newest first.
     pub sessions: Vec<Session>,
 }
 
-/// How one can sign in here.
+/// The available sign-in options.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SignInOptions {
-    /// Whether invitations and links to set another password are sent by mail, and who forgot theirs can
-    /// ask for one. Where they are not, whoever makes a link hands it over.
+    /// Whether invitations and password reset links are emailed, and users can request a reset. If
+    /// false, a link's creator must pass it on.
     pub mail: bool,
     pub oidc: Vec<Provider>,
 }
@@ -4638,16 +4635,16 @@ pub struct SignInOptions {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SignedIn {
-    /// For `Authorization: Bearer`, ten minutes long.
+    /// The token for `Authorization: Bearer`. Valid for ten minutes.
     #[serde(rename = "accessToken")]
     pub access_token: String,
-    /// Until when it holds; refresh the session before.
+    /// The expiry time. Refresh the session before then.
     #[serde(rename = "expiresAt")]
     pub expires_at: String,
     pub me: Me,
 }
 
-/// How the messages are given.
+/// The output format of a SIP trace.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SipFormat {
     #[default]
@@ -4674,11 +4671,11 @@ impl SipFormat {
     }
 }
 
-/// One call, as far as there are messages of it.
+/// A call in a SIP trace.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SipLeg {
-    /// Counted from 0: one for each trunk tried.
+    /// The attempt numbers, from 0, with one per trunk tried.
     pub attempts: Vec<u32>,
     #[serde(rename = "callId")]
     pub call_id: String,
@@ -4689,116 +4686,116 @@ pub struct SipLeg {
 #[serde(default)]
 pub struct SipMessage {
     pub at: String,
-    /// Which try of it, from 0.
+    /// The attempt number, from 0.
     pub attempt: u32,
     pub cseq: String,
     pub direction: MessageDirection,
-    /// The call.
+    /// The call ID.
     pub leg: String,
-    /// Our address.
+    /// The platform's address.
     pub local: String,
-    /// Of a request.
+    /// The method, for a request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub method: Option<String>,
-    /// The carrier's.
+    /// The carrier's address.
     pub remote: String,
-    /// The same bytes went the same way before.
+    /// Whether the message is a retransmission.
     pub repeated: bool,
     #[serde(rename = "startLine")]
     pub start_line: String,
-    /// Of a response.
+    /// The status code, for a response.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub status: Option<u32>,
-    /// The whole message.
+    /// The full message.
     pub text: String,
     /// `udp`, `tcp` or `tls`.
     pub transport: String,
 }
 
-/// One date or several in a row.
+/// A date or date range.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SpecialDaysDocument {
     /// The first date, `YYYY-MM-DD`.
     pub from: String,
-    /// The hours on these dates; absent: closed, a holiday.
+    /// The hours on these dates. Default: closed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hours: Option<Vec<HoursDocument>>,
-    /// For people: `Spring Festival`.
+    /// A display name, such as `Spring Festival`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub title: Option<String>,
-    /// The last date; absent: the same.
+    /// The last date. Default: the first date.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
 }
 
-/// A step: exactly one of these.
+/// A step. Set exactly one field.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct StepDocument {
-    /// Asks the customer's own program.
+    /// Sends an HTTP request to your backend.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ask: Option<AskStepDocument>,
-    /// Parts calls by what is known of them.
+    /// Branches on a call variable.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub choose: Option<ChooseStepDocument>,
-    /// Takes digits of the caller: a customer's number, a postal code.
+    /// Collects digits, such as a customer number or postal code.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub collect: Option<CollectStepDocument>,
     /// Ends the call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hang_up: Option<HangUpStepDocument>,
-    /// Parts business hours from the rest.
+    /// Branches on business hours.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hours: Option<HoursStepDocument>,
-    /// Lets the caller choose by a key.
+    /// Lets the caller choose an option by key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub menu: Option<MenuStepDocument>,
-    /// Says something.
+    /// Plays a message.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub play: Option<PlayStepDocument>,
-    /// Lets the caller wait for an agent.
+    /// Puts the caller in a queue.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue: Option<QueueStepDocument>,
-    /// Passes the call on.
+    /// Transfers the call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub transfer: Option<TransferStepDocument>,
-    /// Takes a message.
+    /// Records a voicemail.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub voicemail: Option<VoicemailStepDocument>,
 }
 
-/// How the platform stands.
+/// The platform's status.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct SystemStatus {
-    /// Calls that were dialled and are not over, on all nodes.
+    /// Active calls on all nodes.
     #[serde(rename = "callsNow")]
     pub calls_now: u64,
     pub config: ConfigStatus,
     pub database: DatabaseStatus,
-    /// Of this node's data folder.
+    /// The disk that holds this node's data folder.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disk: Option<DiskStatus>,
     pub nodes: Vec<NodeStatus>,
-    /// Of this node's program.
+    /// This node's software version.
     pub version: String,
 }
 
-/// One thing that happened.
+/// A timeline event.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TimelineEvent {
     pub at: String,
-    /// What else is known of it; depends on `kind`.
+    /// Event details, which depend on `kind`.
     pub detail: serde_json::Value,
-    /// What happened: `accepted`, `dialling`, `ringing`, `answered`, `key_pressed`, …
+    /// The event type: `accepted`, `dialling`, `ringing`, `answered`, `key_pressed`, …
     pub kind: String,
-    /// Its place in the conversation, from 0.
+    /// The position in the conversation, from 0.
     pub seq: u32,
 }
 
-/// What a timeline is of.
+/// A summary of the conversation.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TimelineHead {
@@ -4812,12 +4809,12 @@ pub struct TimelineHead {
     pub id: String,
     /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
     pub kind: String,
-    /// Why it failed.
+    /// The failure reason.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reason: Option<Bilingual>,
     #[serde(rename = "requestId")]
     pub request_id: String,
-    /// Once it is over: `answered` or `failed`.
+    /// `answered` or `failed`, once the conversation has ended.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub result: Option<String>,
     /// When its request was accepted.
@@ -4825,9 +4822,9 @@ pub struct TimelineHead {
     pub started_at: String,
     /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
     pub state: String,
-    /// Of a click the callee, else whoever is called.
+    /// The called number. For click-to-call, the callee.
     pub to: String,
-    /// The request's own text.
+    /// The request's user data.
     #[serde(rename = "userData", skip_serializing_if = "Option::is_none")]
     pub user_data: Option<String>,
 }
@@ -4845,18 +4842,18 @@ pub struct TimelineLeg {
     pub call_id: String,
     #[serde(rename = "endedAt", skip_serializing_if = "Option::is_none")]
     pub ended_at: Option<String>,
-    /// Its place in the conversation, from 0.
+    /// The position in the conversation, from 0.
     pub leg: u32,
     /// The caller ID shown; on an incoming leg, the caller's number.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub line: Option<String>,
     pub number: String,
-    /// Once it is over: `completed`, `no-answer`, `time-out` or `failed`.
+    /// `completed`, `no-answer`, `time-out` or `failed`, once the leg has ended.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outcome: Option<String>,
     /// `caller`, `callee` or `third_party`.
     pub party: String,
-    /// What its media were like, once it is over and where any flowed.
+    /// Media quality, once the leg has ended and if it had media.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quality: Option<MediaQuality>,
     /// The queue that the call came through.
@@ -4878,103 +4875,102 @@ pub struct TimelineLeg {
     pub started_at: Option<String>,
     /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
     pub state: String,
-    /// The one that it was last dialled on.
+    /// The last trunk used.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trunk: Option<String>,
 }
 
-/// What is believed instead of the system's authorities: `ca…` or `fingerprint`, not both.
+/// Certificates to trust instead of the system trust store. Set either `ca…` or `fingerprint`.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TlsDocument {
-    /// Certificates of authorities, PEM.
+    /// CA certificates in PEM format.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ca: Option<String>,
-    /// The SHA-256 fingerprint of the one certificate that is believed, whatever it says.
+    /// The SHA-256 fingerprint of the only trusted certificate. Its contents are not checked.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fingerprint: Option<String>,
 }
 
-/// Passes the call on.
+/// Transfers the call.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TransferStepDocument {
-    /// The step where nobody answers; absent: the call ends.
+    /// The next step if there is no answer. Default: hang up.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub otherwise: Option<String>,
-    /// How long it rings there, seconds; absent: 30.
+    /// The ring timeout, in seconds. Default: 30.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ring_s: Option<i64>,
-    /// Where it goes.
+    /// The destination.
     pub to: DestinationDocument,
 }
 
-/// A carrier peer, as this node sees it.
+/// A trunk, as seen by this node.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Trunk {
-    /// Host and port, `host` alone where the port comes from SRV records.
+    /// The host and port, or only the host if the port comes from SRV records.
     pub address: String,
     pub counts: TrunkCounts,
-    /// What the trunk said, or what stood in the way.
+    /// The carrier's response or the local error.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub detail: Option<String>,
-    /// Who began to drain it.
+    /// Who started the drain.
     #[serde(rename = "drainedBy", skip_serializing_if = "Option::is_none")]
     pub drained_by: Option<String>,
-    /// Whether it gets no new calls until it is resumed.
+    /// Whether the trunk is draining. It gets no new calls until resumed.
     pub draining: bool,
     #[serde(rename = "drainingSince", skip_serializing_if = "Option::is_none")]
     pub draining_since: Option<String>,
     pub enabled: bool,
-    /// What was last said outside of calls (REGISTER, OPTIONS), oldest first; not in lists.
+    /// Recent REGISTER and OPTIONS messages, oldest first. Omitted in lists.
     #[serde(rename = "lastMessages", skip_serializing_if = "Option::is_none")]
     pub last_messages: Option<Vec<TrunkMessage>>,
     pub load: TrunkLoad,
     pub name: String,
-    /// The node that sees it so.
+    /// The node that reports this state.
     pub node: String,
-    /// Where it is asked for signs of life.
+    /// The OPTIONS status, if probing is enabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub probe: Option<TrunkProbe>,
-    /// Where it registers us.
+    /// The registration status, if the trunk uses registration.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub registration: Option<TrunkRegistration>,
-    /// Since when; absent where it is disabled.
+    /// When the trunk entered this state. Absent if it is disabled.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub since: Option<String>,
     pub state: TrunkState,
     /// `udp`, `tcp` or `tls`.
     pub transport: String,
-    /// When a call is risked again at the latest, where it is down and that is known.
+    /// If the trunk is down, the latest time at which a call is tried again, if known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<String>,
-    /// `not_registered`, `options_silent`, `calls_refused` or `calls_silent`, where it is down.
+    /// Why the trunk is down: `not_registered`, `options_silent`, `calls_refused` or `calls_silent`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub why: Option<String>,
 }
 
-/// What became of a trunk's calls since this node was started.
+/// A trunk's call counters since this node started.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TrunkCounts {
     pub answered: u64,
-    /// Answer-seizure ratio: answered calls among those answered or failed, 0 to 1.
+    /// The answer-seizure ratio: answered calls divided by answered and failed calls, 0 to 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub asr: Option<f64>,
     pub dialled: u64,
-    /// Calls that ended without an answer, by SIP status or by the way in which they ended: the ten
-    /// most frequent.
+    /// Unanswered calls by SIP status or end reason, for the ten most frequent.
     #[serde(rename = "failedByCode")]
     pub failed_by_code: std::collections::BTreeMap<String, u64>,
-    /// Calls that were tried again over the next trunk.
+    /// Calls that failed over to the next trunk.
     #[serde(rename = "failedOver")]
     pub failed_over: u64,
-    /// Calls that went past it while it was down or being drained.
+    /// Calls that skipped the trunk while it was down or draining.
     pub skipped: u64,
 }
 
-/// A carrier peer. Only `name` and `uri` must be given.
+/// A SIP trunk to a carrier. Only `name` and `uri` are required.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TrunkDocument {
@@ -4984,13 +4980,13 @@ pub struct TrunkDocument {
     /// The form of the caller ID, with the values of `number_format`. Default: `e164` if `number_format` is, otherwise `national`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub caller_format: Option<serde_json::Value>,
-    /// Codecs to offer, best first; absent: pcma, pcmu.
+    /// Codecs to offer, in order of preference. Default: pcma, pcmu.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub codecs: Option<Vec<String>>,
     /// The SIP domain in the Request-URI, To and the registration, as IMS lines need it. It is never resolved: messages go to `uri`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub domain: Option<String>,
-    /// Whether calls may take it; absent: yes.
+    /// Whether calls can use the trunk. Default: true.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub enabled: Option<bool>,
     /// The domain of From and of the identity header. Default: `domain`, otherwise our address.
@@ -4999,80 +4995,80 @@ pub struct TrunkDocument {
     /// The From user, in place of the caller ID. The identity header keeps the caller ID.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from_user: Option<String>,
-    /// The area code (`010`) outside of which mobiles are dialled with a 0 in front.
+    /// The trunk's area code, such as `010`. Mobiles from other areas are dialled with a leading 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub home_area: Option<String>,
-    /// The header that carries the caller's number besides From; absent: P-Asserted-Identity.
+    /// The header that carries the caller ID in addition to From. Default: P-Asserted-Identity.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub identity: Option<String>,
-    /// Calls at once; absent: no limit.
+    /// Maximum concurrent calls. Default: no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_calls: Option<i64>,
-    /// New calls a second; absent: no limit.
+    /// Maximum new calls per second. Default: no limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_cps: Option<i64>,
     /// Addresses or CIDR ranges that may send media, besides those of the SDP and the trunk.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub media_from: Option<Vec<String>>,
-    /// Its name, by which caller IDs refer to it.
+    /// The name that caller IDs refer to.
     pub name: String,
-    /// How it wants numbers; absent: plain national.
+    /// The number format that the carrier expects. Default: national.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub number_format: Option<serde_json::Value>,
-    /// The digest password; stored sealed.
+    /// The digest authentication password, stored encrypted.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub password: Option<serde_json::Value>,
-    /// How often it is asked for a sign of life by OPTIONS, seconds, 0 for never; absent: 30.
+    /// The OPTIONS interval, in seconds; 0 disables it. Default: 30.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub probe_s: Option<i64>,
-    /// Whether we register with it; absent: no.
+    /// Whether to register with the carrier. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub register: Option<bool>,
-    /// How long a registration shall hold, seconds; absent: an hour. The registrar may say otherwise.
+    /// The requested registration expiry, in seconds. The registrar can override it. Default: 3600.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub register_expires_s: Option<i64>,
-    /// The user part of the address that is registered; absent: `username`.
+    /// The user part of the registered address. Default: `username`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub register_user: Option<String>,
     /// Follows media whose source changes without a re-INVITE, as behind NAT. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub relatch: Option<bool>,
-    /// Whether provisional responses are acknowledged (RFC 3262); absent: where the peer asks for it.
+    /// Whether to use reliable provisional responses (RFC 3262). Default: when the peer requests them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reliable: Option<String>,
-    /// Session timers (RFC 4028); absent: half an hour, refreshed as the peer likes.
+    /// Session timers (RFC 4028). Default: 30 minutes, and the peer chooses the refresher.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub session_timer: Option<serde_json::Value>,
     /// SRTP with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub srtp: Option<String>,
-    /// Whose certificates are believed; only for `transport=tls`. Absent: those that the system trusts.
+    /// Trusted certificates, for `transport=tls` only. Default: the system trust store.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tls: Option<TlsDocument>,
-    /// Where it is.
+    /// The carrier's SIP URI.
     pub uri: String,
     /// Adds `;user=phone` to the Request-URI, To, From and the identity header. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user_phone: Option<bool>,
-    /// The digest user that answers its challenges.
+    /// The digest authentication username.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub username: Option<String>,
 }
 
-/// Every trunk.
+/// All trunks.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TrunkList {
-    /// By name. There are as many as the operator has configured, so there are no pages.
+    /// Sorted by name. The list is not paginated.
     pub trunks: Vec<Trunk>,
 }
 
-/// What a trunk carries now.
+/// A trunk's current load.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TrunkLoad {
     pub calls: u32,
-    /// Calls sent to it within the last second.
+    /// Calls sent in the last second.
     pub cps: u32,
     #[serde(rename = "maxCalls", skip_serializing_if = "Option::is_none")]
     pub max_calls: Option<u32>,
@@ -5080,51 +5076,51 @@ pub struct TrunkLoad {
     pub max_cps: Option<u32>,
 }
 
-/// One SIP message that is no call's. Its credentials are removed.
+/// A SIP message outside a call, with credentials removed.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TrunkMessage {
     pub at: String,
     pub direction: MessageDirection,
-    /// Our address.
+    /// The platform's address.
     pub local: String,
-    /// The carrier's.
+    /// The carrier's address.
     pub remote: String,
-    /// The whole message.
+    /// The full message.
     pub text: String,
 }
 
-/// A trunk's answers to OPTIONS.
+/// A trunk's OPTIONS probe status.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TrunkProbe {
-    /// How often it is asked, seconds.
+    /// The OPTIONS interval, in seconds.
     #[serde(rename = "everyS")]
     pub every_s: u32,
-    /// When the last one was answered or given up.
+    /// When the last probe was answered or timed out.
     #[serde(rename = "lastAt", skip_serializing_if = "Option::is_none")]
     pub last_at: Option<String>,
-    /// Of the last one, where it was answered.
+    /// The round-trip time of the last probe, if it was answered.
     #[serde(rename = "roundTripMs", skip_serializing_if = "Option::is_none")]
     pub round_trip_ms: Option<f64>,
-    /// Unanswered ones in a row.
+    /// Consecutive unanswered probes.
     #[serde(rename = "silentTimes")]
     pub silent_times: u32,
 }
 
-/// Our registration with a trunk.
+/// A trunk's SIP registration.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TrunkRegistration {
-    /// Until when it holds.
+    /// The expiry time.
     #[serde(rename = "expiresAt", skip_serializing_if = "Option::is_none")]
     pub expires_at: Option<String>,
-    /// The SIP status of the last try.
+    /// The SIP status of the last attempt.
     #[serde(rename = "lastCode", skip_serializing_if = "Option::is_none")]
     pub last_code: Option<u32>,
-    /// `registered`, `not_registered`, or `pending` before the first answer.
+    /// `registered`, `not_registered`, or `pending` before the first response.
     pub state: String,
-    /// The registrar's words at the last failure, or what stood in the way.
+    /// The registrar's response or the local error at the last failure.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub text: Option<String>,
 }
@@ -5133,28 +5129,28 @@ pub struct TrunkRegistration {
 #[serde(default)]
 pub struct TrunkResource {
     pub document: TrunkDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TrunkResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<TrunkResource>,
 }
 
-/// How a trunk stands.
+/// A trunk's state.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TrunkState {
     #[default]
@@ -5184,39 +5180,39 @@ impl TrunkState {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct TrunkWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: TrunkResource,
 }
 
-/// What came of a file.
+/// The result of a do-not-call upload.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct UploadedDoNotCall {
-    /// Numbers that are on the list now and were not before.
+    /// The count of numbers added.
     pub added: u64,
     /// Numbers that the file repeats.
     pub duplicates: u64,
-    /// Numbers that were there.
+    /// The count of numbers that were already listed.
     pub known: u64,
-    /// The first 10,000 of them.
+    /// The first 10,000 rejected rows.
     pub reasons: Vec<RejectedLine>,
-    /// Rows that were not listed, or only in part. A header row counts.
+    /// Rows that were rejected in whole or in part, including a header row.
     pub rejected: u64,
 }
 
-/// What came of a list.
+/// The result of a contact list upload.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct UploadedList {
-    /// Those of them that are new.
+    /// The count of numbers added.
     pub added: u32,
-    /// Rows that named a number again; the first one counts.
+    /// The number of duplicate rows. The first occurrence is kept.
     pub duplicates: u32,
-    /// Rows that were not; `rejected.csv` says why.
+    /// The number of rejected rows. `rejected.csv` gives the reasons.
     pub rejected: u32,
-    /// Numbers that the campaign has now.
+    /// The count of numbers now in the campaign.
     pub total: u32,
 }
 
@@ -5227,48 +5223,48 @@ pub struct User {
     pub email: String,
     #[serde(rename = "lastSignInAt", skip_serializing_if = "Option::is_none")]
     pub last_sign_in_at: Option<String>,
-    /// `console`, or `file:NAME` where a resource document names them.
+    /// `console`, or `file:NAME` if a resource document defines the user.
     #[serde(rename = "managedBy")]
     pub managed_by: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     pub role: Role,
-    /// Whether they have a second factor.
+    /// Whether two-factor authentication is on.
     #[serde(rename = "secondFactor")]
     pub second_factor: bool,
     pub state: UserState,
 }
 
-/// What shall change; what is absent stays.
+/// The fields to update. Omitted fields are unchanged.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct UserChange {
-    /// Whether they may not sign in for now. Their sessions end.
+    /// Whether sign-in is disabled. Disabling a user ends their sessions.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disabled: Option<bool>,
-    /// For people; empty: none.
+    /// The display name. An empty string clears it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub role: Option<Role>,
 }
 
-/// A person who signs in to the console.
+/// A console user.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct UserDocument {
-    /// Whether they may not sign in for now; absent: they may.
+    /// Whether sign-in is disabled. Default: false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disabled: Option<bool>,
-    /// The name to sign in with.
+    /// The email address used to sign in.
     pub email: String,
-    /// For people.
+    /// A display name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// The first password; stored hashed. A later change here does nothing.
+    /// The initial password, stored hashed. Later changes to this field are ignored.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub password: Option<serde_json::Value>,
-    /// What they may do.
+    /// The user's role.
     pub role: String,
 }
 
@@ -5276,7 +5272,7 @@ pub struct UserDocument {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct UserList {
-    /// By address, those who were invited too.
+    /// Sorted by email address, including invited users.
     pub users: Vec<User>,
 }
 
@@ -5284,28 +5280,28 @@ pub struct UserList {
 #[serde(default)]
 pub struct UserResource {
     pub document: UserDocument,
-    /// Its name in the collection.
+    /// The resource's key in the collection.
     pub key: String,
-    /// Who manages it: `console`, or `file:` and the set that `yunling apply` keeps.
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
     pub owner: String,
-    /// Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets.
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
     pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
     #[serde(rename = "updatedAt")]
     pub updated_at: String,
-    /// One more with every change; the `ETag`.
+    /// Increases by one with each change. Also sent as the `ETag`.
     pub version: i64,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct UserResources {
-    /// Where the next page begins; absent on the last one.
+    /// The cursor for the next page. Absent on the last page.
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<UserResource>,
 }
 
-/// What a user is at the moment.
+/// A user's status.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum UserState {
     #[default]
@@ -5332,7 +5328,7 @@ impl UserState {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct UserWritten {
-    /// Secrets that were minted: shown this once.
+    /// Generated secrets. They are returned only once.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: UserResource,
@@ -5375,17 +5371,17 @@ pub struct VoicemailPage {
     pub voicemails: Vec<Voicemail>,
 }
 
-/// Takes a message after a tone. It is kept and told as a recording.
+/// Records a voicemail after a tone. It is stored and reported as a recording.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct VoicemailStepDocument {
-    /// The longest message, seconds; absent: 120.
+    /// Maximum message length, in seconds. Default: 120.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_s: Option<i64>,
-    /// The step after it; absent: the call ends.
+    /// The next step. Default: hang up.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
-    /// What is said before the tone.
+    /// The message played before the tone.
     pub say: Vec<SayDocument>,
 }
 
@@ -5406,12 +5402,12 @@ pub struct Wallboard {
     pub queues: Vec<QueueState>,
 }
 
-/// The zone of numbers.
+/// The time zone for a number prefix.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ZoneOfPrefix {
-    /// Their beginning, such as `+1212` or `0991`.
+    /// The number prefix, such as `+1212` or `0991`.
     pub prefix: String,
-    /// IANA name.
+    /// The IANA time zone name.
     pub zone: String,
 }

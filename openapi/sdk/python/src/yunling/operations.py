@@ -29,14 +29,15 @@ class Operations:
     ) -> Pages[t.ConversationSummary, t.ConversationsAnswer]:
         """List conversations
 
-        Addition: the application's conversations, those that run too, newest first, page by page. An
-        API key needs the scope `calls:read`; a browser token sees what its subject has made.
+        Addition: returns a page of the application's conversations, including active ones, newest
+        first. An API key requires the `calls:read` scope. A browser token sees its subject's
+        conversations.
 
-        :param subject: Made by browser tokens of this subject.
-        :param start_time: Accepted at this time or later: 14 digits in the account's zone.
-        :param end_time: Accepted before this time: 14 digits in the account's zone.
-        :param limit: The most conversations to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param subject: Filter by the subject of the browser token that placed the call.
+        :param start_time: Accepted at or after this time: 14 digits, in the account's time zone.
+        :param end_time: Accepted before this time: 14 digits, in the account's time zone.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "conversations",
@@ -52,15 +53,15 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.ConversationEnvelope:
-        """Connect two phones
+        """Start a click-to-call
 
-        click2call: rings the caller, then the callee, and connects the two. The answer never waits
-        for the telephone network; what happens is told by the callbacks `conversationStatus` and
-        `conversationRecord`, and can be read at any time. At the limit of a trunk or of the account
-        it is refused at once.
+        `click2call` rings the caller, then the callee, and connects them. The response does not wait
+        for the call. Progress is reported by the `conversationStatus` and `conversationRecord`
+        callbacks, and can be queried at any time. The request fails immediately if the trunk or account
+        is at its limit.
 
-        Also taken with the path as the document prints it, behind `/{SoftVersion}`. An API key needs
-        the scope `calls:dial`; a browser token dials within what it allows.
+        The path also accepts the `/{SoftVersion}` prefix. An API key requires the `calls:dial` scope. A
+        browser token can dial within its restrictions.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -78,11 +79,11 @@ class Operations:
         application_sid: str,
         conversation_sid: str,
     ) -> t.ConversationAnswer:
-        """Read a conversation
+        """Get a conversation
 
-        Addition: how it stands now, its legs, what has happened. An API key needs the scope
-        `calls:read`; a browser token reads what its subject has made. Numbers of a conversation that
-        was made with `maskedCallee` are masked without the scope `numbers:read`.
+        Addition: returns the conversation's current state, legs and events. An API key requires the
+        `calls:read` scope. A browser token can read its subject's conversations. With `maskedCallee`,
+        numbers are masked unless the credential has the `numbers:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -95,14 +96,14 @@ class Operations:
         conversation_sid: str,
         body: t.ConversationAction,
     ) -> t.ConversationEnvelope:
-        """Cancel a conversation, or add a third party
+        """Cancel a conversation or add a third party
 
-        cancelCall: ends the conversation, in any state; the same again is answered the same.
-        addCall: calls a third party into a conversation of two that are connected. The original
-        callee's hang-up ends it for all; any other party's leaves the remaining two talking.
+        `cancelCall` ends the conversation in any state and is idempotent. `addCall` adds a third party
+        to two connected parties. If the original callee hangs up, the conversation ends; if another
+        party does, the remaining two stay connected.
 
-        An API key needs the scope `calls:dial`. A browser token cancels what its subject has made,
-        and adds nobody.
+        An API key requires the `calls:dial` scope. A browser token can cancel its subject's
+        conversations but cannot add parties.
         """
         return self._transport.json(
             "POST",
@@ -115,12 +116,12 @@ class Operations:
         application_sid: str,
         conversation_sid: str,
     ) -> Iterator[t.ConversationTimelineEntry]:
-        """Follow a conversation
+        """Stream a conversation's events
 
-        Addition: what has happened so far and what happens, as server-sent events, to the
-        conversation's end or the token's. Of a conversation that runs on another node all is told at its
-        end. At the limit of streams of the account or the conversation it is refused with 21005. An
-        API key needs the scope `calls:read`; a browser token follows what its subject has made.
+        Addition: sends past and live events as server-sent events, until the conversation ends or the
+        token expires. For a conversation on another node, all events arrive when it ends. Fails with
+        21005 at the account's or conversation's stream limit. An API key requires the `calls:read`
+        scope. A browser token can stream its subject's conversations.
         """
         return self._transport.follow(
             "GET",
@@ -133,15 +134,15 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.Envelope:
-        """Send a voice notice to many numbers
+        """Send a batch voice notification
 
-        Calls every number once and plays the contents, within the limits of the account and of the
-        lines; captchas and single notices go first. Every entry that is no duplicate gets a callback
-        `noticeResult` of its own, also one that is no number. A request answered `0` is stored whole;
-        one that was not never causes a call or a callback. `/api/v1/batches` shows how far it is,
-        pauses, resumes and cancels it.
+        Calls each number once and plays the contents, within the account and trunk limits. Verification
+        codes and single notifications take priority. Each non-duplicate entry gets its own
+        `noticeResult` callback, even if it is not a valid number. `statusCode` `0` means that the whole
+        batch is stored; any other status causes no call or callback. Use `/api/v1/batches` to track,
+        pause, resume or cancel the batch.
 
-        The path is also taken behind `/{SoftVersion}`. An API key needs the scope `notices:send`.
+        The path also accepts the `/{SoftVersion}` prefix. An API key requires the `notices:send` scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -169,18 +170,18 @@ class Operations:
     ) -> Pages[t.CallRecord, t.CallsAnswer]:
         """List calls
 
-        The account's calls that are over, newest first, page by page. Conditions are joined by "and";
-        an empty one counts as absent. An API key needs the scope `calls:read`.
+        Returns a page of the account's ended calls, newest first. Filters are combined with AND. Empty
+        filters are ignored. An API key requires the `calls:read` scope.
 
-        :param appid: Of this application.
-        :param requestid: Of this request.
-        :param to: To this number.
-        :param from_: With this line number shown.
-        :param result: `0` answered, `1` not.
-        :param starttime: Begun at this time or later: 14 digits in the account's zone.
-        :param endtime: Begun before this time: 14 digits in the account's zone.
-        :param limit: The most calls to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param appid: Filter by application.
+        :param requestid: Filter by request ID.
+        :param to: Filter by called number.
+        :param from_: Filter by caller ID.
+        :param result: `0` for answered, `1` for not answered.
+        :param starttime: Started at or after this time: 14 digits, in the account's time zone.
+        :param endtime: Started before this time: 14 digits, in the account's time zone.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "calls",
@@ -193,9 +194,9 @@ class Operations:
         self,
         callid: str,
     ) -> t.CallAnswer:
-        """Read a call
+        """Get a call
 
-        One call, waiting, under way or over. An API key needs the scope `calls:read`.
+        Returns a queued, active or ended call. An API key requires the `calls:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -208,14 +209,14 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.Envelope:
-        """Send a voice captcha
+        """Send a voice verification code
 
-        Calls one number and spells a code, twice. Captchas go before notices and batches; one that
-        finds no free line within seconds fails. The answer never waits for the telephone network: a
-        request answered `0` is stored, its result comes as the callback `captchaResult`. A request
-        that was not answered `0` never causes a call or a callback.
+        Calls one number and spells the code twice. Verification codes take priority over notifications
+        and batches, and fail if no line is free within seconds. The response does not wait for the
+        call. `statusCode` `0` means that the request is stored, and the result arrives in the
+        `captchaResult` callback. Any other status causes no call or callback.
 
-        The path is also taken behind `/{SoftVersion}`. An API key needs the scope `notices:send`.
+        The path also accepts the `/{SoftVersion}` prefix. An API key requires the `notices:send` scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -234,14 +235,14 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.Envelope:
-        """Send a voice notice
+        """Send a voice notification
 
-        Calls one number and plays the contents. The answer never waits for the telephone network: a
-        request answered `0` is stored, its result comes as the callback `noticeResult` and can be
-        read at any time. A request that was not answered `0` never causes a call or a callback.
+        Calls one number and plays the contents. The response does not wait for the call. `statusCode`
+        `0` means that the request is stored; the result arrives in the `noticeResult` callback and can
+        be queried at any time. Any other status causes no call or callback.
 
-        The path is also taken behind `/{SoftVersion}`, any 1 to 16 of `A-Za-z0-9._-`. An API key
-        needs the scope `notices:send`.
+        The path also accepts a `/{SoftVersion}` prefix of 1 to 16 characters from `A-Za-z0-9._-`. An
+        API key requires the `notices:send` scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -261,12 +262,12 @@ class Operations:
         limit: int | str | None = None,
         cursor: str | None = None,
     ) -> t.NoticeAnswer:
-        """Read a voice notice
+        """Get a voice notification
 
-        The request, how far it is, and its calls. An API key needs the scope `calls:read`.
+        Returns the request, its progress and its calls. An API key requires the `calls:read` scope.
 
-        :param limit: The most calls to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.json(
             "GET",
@@ -282,10 +283,10 @@ class Operations:
     ) -> Pages[t.AccountResource, t.AccountResources]:
         """List accounts
 
-        An account is a tenant. For the platform's operator.
+        An account is a tenant. For platform operators only.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -300,9 +301,9 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.AccountWritten:
-        """Make an account
+        """Create an account
 
-        Its identifier is minted, and so are its secrets, which are told this once: a repeat with the same `Idempotency-Key` gives the same resource without them.
+        The ID and secrets are generated. Secrets are returned only once: a retry with the same `Idempotency-Key` returns the same resource without them.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -322,12 +323,12 @@ class Operations:
         *,
         format: t.SipFormat | None = None,
     ) -> Answer:
-        """Read a conversation's SIP messages as the operator
+        """Get a conversation's SIP trace as the operator
 
-        The same with everything but credentials: hosts, addresses, every header. For the platform's
-        operator.
+        Returns the SIP messages with all hosts, addresses and headers. Only credentials are removed.
+        For platform operators only.
 
-        :param format: How they are given; `json` where nothing is said.
+        :param format: The output format. Default: `json`.
         """
         return self._transport.file(
             "GET",
@@ -343,9 +344,9 @@ class Operations:
     ) -> None:
         """Delete an account
 
-        Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
 
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
         """
         return self._transport.json(
             "DELETE",
@@ -357,9 +358,9 @@ class Operations:
         self,
         account: str,
     ) -> t.AccountResource:
-        """Read an account
+        """Get an account
 
-        An account is a tenant. For the platform's operator.
+        An account is a tenant. For platform operators only.
         """
         return self._transport.json(
             "GET",
@@ -375,13 +376,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.AccountWritten | t.ResourceChanges:
-        """Make or change an account
+        """Create or update an account
 
-        Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -395,9 +396,9 @@ class Operations:
         self,
         account: str,
     ) -> t.AccountResource:
-        """Take an account out of its file set
+        """Detach an account from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -410,7 +411,7 @@ class Operations:
     ) -> t.AgentState:
         """Get an agent's state
 
-        Scope `calls:read`.
+        Returns the agent's live state. Requires the `calls:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -424,9 +425,9 @@ class Operations:
     ) -> t.AgentActionResult:
         """Perform an agent operation
 
-        Does what the PhoneKit function of the same name does. Events go to the agent's pages and to
-        the application's `agent_url`. A user acts only as their own agent; a supervisor may also
-        change another agent's status. Scope `calls:dial`.
+        Works like the PhoneKit function of the same name. Events go to the agent's pages and to the
+        application's `agent_url`. A user can act only as their own agent; a supervisor can also change
+        another agent's status. Requires the `calls:dial` scope.
         """
         return self._transport.json(
             "POST",
@@ -442,10 +443,10 @@ class Operations:
     ) -> Pages[t.AgentResource, t.AgentResources]:
         """List agents
 
-        An agent talks to callers: his telephones, the queues whose calls he takes, and what he knows.
+        An agent handles calls and has phones, queue memberships and skills.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -462,9 +463,9 @@ class Operations:
     ) -> None:
         """Delete an agent
 
-        Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
 
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
         """
         return self._transport.json(
             "DELETE",
@@ -476,9 +477,9 @@ class Operations:
         self,
         agent_number: str,
     ) -> t.AgentResource:
-        """Read an agent
+        """Get an agent
 
-        An agent talks to callers: his telephones, the queues whose calls he takes, and what he knows.
+        An agent handles calls and has phones, queue memberships and skills.
         """
         return self._transport.json(
             "GET",
@@ -494,13 +495,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.AgentWritten | t.ResourceChanges:
-        """Make or change an agent
+        """Create or update an agent
 
-        Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -514,9 +515,9 @@ class Operations:
         self,
         agent_number: str,
     ) -> t.AgentResource:
-        """Take an agent out of its file set
+        """Detach an agent from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -534,7 +535,7 @@ class Operations:
     ) -> Pages[t.AgentPeriod, t.AgentHistory]:
         """List an agent's state history
 
-        Newest first. The agent was signed off between periods. Needs the scope `calls:read`.
+        Newest first. The agent was signed off between periods. Requires the `calls:read` scope.
 
         :param since: Only periods that lasted beyond this time (RFC 3339).
         :param until: Only periods that began before this time (RFC 3339).
@@ -556,10 +557,10 @@ class Operations:
     ) -> Pages[t.ApiKey, t.ApiKeyList]:
         """List API keys
 
-        Without their secrets. Needs the scope `keys:manage`.
+        Secrets are not returned. Requires the `keys:manage` scope.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "apiKeys",
@@ -574,12 +575,12 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.MintedApiKey:
-        """Mint an API key
+        """Create an API key
 
-        It works as the Basic password of its account on the published surface, and as a bearer here.
-        Needs the scope `keys:manage`, and every scope that the new key is to have; a key that is bound to
-        addresses mints only such as are bound to them too. An account has at most 100 keys that are not
-        revoked.
+        Use the key as the account's Basic password on the published API, or as a bearer token on the
+        admin API. An account can have at most 100 unrevoked keys. Requires the `keys:manage` scope and
+        every scope that the new key is given. A key restricted to IP addresses can only create keys
+        that are also restricted to them.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -598,8 +599,8 @@ class Operations:
     ) -> None:
         """Revoke an API key
 
-        From now on it authenticates nobody. A second time changes nothing. Needs the scope
-        `keys:manage`.
+        The key stops working immediately. Repeating the request has no effect. Requires the
+        `keys:manage` scope.
         """
         return self._transport.json(
             "DELETE",
@@ -614,10 +615,10 @@ class Operations:
     ) -> Pages[t.ApplicationResource, t.ApplicationResources]:
         """List applications
 
-        An application is what sends requests: it has its own callback addresses, signing secret, media library and rules.
+        An application sends API requests and has its own callback URLs, signing secret, media library and rules.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -632,9 +633,9 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.ApplicationWritten:
-        """Make an application
+        """Create an application
 
-        Its identifier is minted, and so are its secrets, which are told this once: a repeat with the same `Idempotency-Key` gives the same resource without them.
+        The ID and secrets are generated. Secrets are returned only once: a retry with the same `Idempotency-Key` returns the same resource without them.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -655,9 +656,9 @@ class Operations:
     ) -> None:
         """Delete an application
 
-        Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
 
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
         """
         return self._transport.json(
             "DELETE",
@@ -669,9 +670,9 @@ class Operations:
         self,
         appid: str,
     ) -> t.ApplicationResource:
-        """Read an application
+        """Get an application
 
-        An application is what sends requests: it has its own callback addresses, signing secret, media library and rules.
+        An application sends API requests and has its own callback URLs, signing secret, media library and rules.
         """
         return self._transport.json(
             "GET",
@@ -687,13 +688,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.ApplicationWritten | t.ResourceChanges:
-        """Make or change an application
+        """Create or update an application
 
-        Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -707,9 +708,9 @@ class Operations:
         self,
         appid: str,
     ) -> t.ApplicationResource:
-        """Take an application out of its file set
+        """Detach an application from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -723,12 +724,13 @@ class Operations:
         limit: int | None = None,
         cursor: str | None = None,
     ) -> Pages[t.Media, t.MediaPage]:
-        """List recordings
+        """List audio files
 
-        An application's media library by name, page by page. Needs the scope `media:read`.
+        Returns a page of the application's media library, sorted by name. Requires the `media:read`
+        scope.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "media",
@@ -742,10 +744,10 @@ class Operations:
         appid: str,
         media_name: str,
     ) -> None:
-        """Delete a recording
+        """Delete an audio file
 
-        Refused with `media_in_use` while calls that wait or run play it, and with `conflict` where a
-        file set of `yunling apply` manages it. Needs the scope `media:write`.
+        Fails with `media_in_use` if queued or active calls use the file, and with `conflict` if a
+        `yunling apply` file set manages it. Requires the `media:write` scope.
         """
         return self._transport.json(
             "DELETE",
@@ -757,9 +759,9 @@ class Operations:
         appid: str,
         media_name: str,
     ) -> t.Media:
-        """Read a recording's facts
+        """Get an audio file
 
-        What was found in the file and how loud it is. Needs the scope `media:read`.
+        Returns the file's properties and loudness. Requires the `media:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -776,16 +778,16 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.Media:
-        """Upload a recording
+        """Upload an audio file
 
-        The body is the file: WAV (PCM, float, A-law, µ-law), MP3, AAC (M4A), Ogg Vorbis or FLAC, told by its
-        content. It is mixed to mono, resampled to 8 kHz and brought to one loudness. A recording that
-        had the name is replaced; calls that have begun keep what they began with. The same file again
-        changes nothing, so an upload may simply be repeated. Needs the scope `media:write`.
+        The body is a WAV (PCM, float, A-law, µ-law), MP3, AAC (M4A), Ogg Vorbis or FLAC file; the
+        format is detected from the content. The audio is mixed to mono, resampled to 8 kHz and
+        normalised in loudness. A file with the same name is replaced, but calls in progress keep the
+        old audio. Uploading the same file again has no effect. Requires the `media:write` scope.
 
-        :param normalise: Whether it is brought to the usual loudness; it is where nothing is said.
-        :param if_match: The `ETag` that is to be replaced: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `media_exists`.
+        :param normalise: Whether to normalise loudness. Default: true.
+        :param if_match: The `ETag` of the version to replace. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `media_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -801,9 +803,9 @@ class Operations:
         appid: str,
         media_name: str,
     ) -> Answer:
-        """Download a recording
+        """Download an audio file
 
-        The file as it was uploaded, byte for byte. Needs the scope `media:read`.
+        Returns the original file, byte for byte. Requires the `media:read` scope.
         """
         return self._transport.file(
             "GET",
@@ -815,9 +817,9 @@ class Operations:
         appid: str,
         media_name: str,
     ) -> Answer:
-        """Listen to a recording
+        """Play an audio file
 
-        As callees hear it: a WAV file of what is sent in G.711. Needs the scope `media:read`.
+        Returns a WAV file of the G.711 audio that callees hear. Requires the `media:read` scope.
         """
         return self._transport.file(
             "GET",
@@ -828,10 +830,10 @@ class Operations:
         self,
         appid: str,
     ) -> None:
-        """Retire an application's old webhook secret
+        """Retire the old signing secret
 
-        Ends a rotation: callbacks are signed with the newest secret alone. Where there is only one,
-        it changes nothing. Needs the scope `keys:manage`.
+        Completes a rotation: callbacks are then signed with the newest secret only. Has no effect if
+        there is only one secret. Requires the `keys:manage` scope.
         """
         return self._transport.json(
             "POST",
@@ -842,11 +844,11 @@ class Operations:
         self,
         appid: str,
     ) -> t.RotatedSecret:
-        """Rotate an application's webhook secret
+        """Rotate a signing secret
 
-        From now on every callback carries two signatures, by the fresh secret and by the one before
-        it, until the old one is retired: a receiver may change at any time in between. While two are
-        in force a third is refused with `conflict`. Needs the scope `keys:manage`.
+        Creates a new webhook secret for the application. Callbacks carry signatures from both secrets
+        until you retire the old one, so receivers can switch at any time. Fails with `conflict` while
+        two secrets are active. Requires the `keys:manage` scope.
         """
         return self._transport.json(
             "POST",
@@ -860,12 +862,12 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.BrowserToken:
-        """Mint a browser token
+        """Create a browser token
 
-        For a web page that dials: your back end asks for it, the page shows it as a bearer. It dials
-        in one application, and cancels, reads and follows what its subject has made; nothing else. It
-        dies with the credential that minted it: revoke that API key, or rotate the account's token.
-        Needs the scope `calls:dial`.
+        Your backend creates the token, and a web page sends it as a bearer token. It can only place
+        calls in one application, and cancel, read and stream its subject's conversations. To invalidate
+        it, revoke the API key or rotate the account token that created it. Requires the `calls:dial`
+        scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -886,11 +888,11 @@ class Operations:
     ) -> t.ApplyAnswer:
         """Apply resource documents
 
-        A three-way merge between what a file set applied last, what is stored, and what its files say
-        now: an unchanged file does nothing, what was changed elsewhere stays, a field changed on both
-        sides is a conflict. Needs the operator's token.
+        Performs a three-way merge of the file set's last applied state, the stored state and the
+        current files. An unchanged file has no effect, changes made elsewhere are kept, and a field
+        changed on both sides is a conflict. Requires the operator token.
 
-        :param plan: Only say what would be done.
+        :param plan: Returns the planned changes without applying them.
         """
         return self._transport.json(
             "POST",
@@ -910,18 +912,18 @@ class Operations:
         limit: int | None = None,
         cursor: str | None = None,
     ) -> Pages[t.AuditEntry, t.AuditPage]:
-        """List changes
+        """List audit log entries
 
-        Who changed what in the account, newest first. Conditions are joined by "and". Needs the scope
-        `audit:read`.
+        Returns the changes made in the account, newest first. Filters are combined with AND. Requires
+        the `audit:read` scope.
 
-        :param who: Made by somebody whose name holds this.
-        :param action: What was done begins so: `api_key` finds `api_key.mint` and `api_key.revoke`.
-        :param object: What was changed begins so.
-        :param since: Made at this time or later (RFC 3339).
-        :param until: Made before this time (RFC 3339).
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param who: Filter by part of the actor's name.
+        :param action: Filter by action prefix. `api_key` matches `api_key.mint` and `api_key.revoke`.
+        :param object: Filter by object prefix.
+        :param since: Only changes at or after this time (RFC 3339).
+        :param until: Only changes before this time (RFC 3339).
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "entries",
@@ -938,11 +940,11 @@ class Operations:
     ) -> Pages[t.Batch, t.BatchPage]:
         """List batches
 
-        The account's batches, newest first, page by page, each with its counts. Needs the scope
-        `calls:read`.
+        Returns a page of the account's batches with their counts, newest first. Requires the
+        `calls:read` scope.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "batches",
@@ -955,11 +957,11 @@ class Operations:
         self,
         batch_id: str,
     ) -> t.Batch:
-        """Read a batch
+        """Get a batch
 
-        How far it is: its numbers by what became of them, how fast it goes, when it is likely to be
-        over. Cheap enough to be asked every second. Its calls are listed by `/api/v1/calls` with
-        `requestId`. Needs the scope `calls:read`.
+        Returns the batch's counts by outcome, its rate and its estimated end time. You can poll it
+        every second. To list its calls, use `/api/v1/calls` with `requestId`. Requires the `calls:read`
+        scope.
         """
         return self._transport.json(
             "GET",
@@ -972,9 +974,9 @@ class Operations:
     ) -> t.Batch:
         """Cancel a batch
 
-        No further number is called; calls that are under way go on to their end. Every number that was
-        not called gets its result callback: `result` 1, `reason` 2. A second time changes nothing.
-        Needs the scope `notices:send`.
+        Stops dialling. Calls in progress continue. Each number that was not called gets a result
+        callback with `result` 1 and `reason` 2. Repeating the request has no effect. Requires the
+        `notices:send` scope.
         """
         return self._transport.json(
             "POST",
@@ -987,8 +989,8 @@ class Operations:
     ) -> t.Batch:
         """Pause a batch
 
-        No further number is called until it is resumed; calls that are under way go on to their end.
-        A second time changes nothing. Needs the scope `notices:send`.
+        Stops dialling until the batch is resumed. Calls in progress continue. Repeating the request has
+        no effect. Requires the `notices:send` scope.
         """
         return self._transport.json(
             "POST",
@@ -1001,8 +1003,8 @@ class Operations:
     ) -> t.Batch:
         """Resume a batch
 
-        A paused batch goes on where it was. A second time changes nothing. Needs the scope
-        `notices:send`.
+        Continues a paused batch where it stopped. Repeating the request has no effect. Requires the
+        `notices:send` scope.
         """
         return self._transport.json(
             "POST",
@@ -1022,16 +1024,16 @@ class Operations:
     ) -> Pages[t.CallbackDelivery, t.DeliveryPage]:
         """List callback deliveries
 
-        The account's callbacks and how far their delivery is, newest first. Needs the scope
-        `deliveries:read`.
+        Returns the account's callbacks and their delivery status, newest first. Requires the
+        `deliveries:read` scope.
 
-        :param state: Only those in this state.
-        :param conversation_id: Only those of this conversation.
-        :param since: Caused at this time or later (RFC 3339).
-        :param until: Caused before this time (RFC 3339).
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
-        :param failing: If true, only failing callbacks: being retried, given up or held back.
+        :param state: Filter by state.
+        :param conversation_id: Filter by conversation.
+        :param since: Created at or after this time (RFC 3339).
+        :param until: Created before this time (RFC 3339).
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        :param failing: If true, only failing callbacks: retrying, failed or held.
         """
         return self._transport.pages(
             "deliveries",
@@ -1046,11 +1048,11 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.Resent:
-        """Send a range of callbacks again
+        """Resend callbacks in bulk
 
-        By default, the failing callbacks in the range: being retried, given up or held back. A callback
-        that inherited its URL goes to the application's current URL. Needs the scope
-        `deliveries:resend`.
+        By default, resends the failing callbacks in the range: those that are retrying, have failed or
+        are held. A callback that inherited its URL goes to the application's current URL. Requires the
+        `deliveries:resend` scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -1067,9 +1069,9 @@ class Operations:
         self,
         delivery_id: str,
     ) -> t.CallbackDelivery:
-        """Read a callback delivery
+        """Get a callback delivery
 
-        One callback with every attempt at its delivery. Needs the scope `deliveries:read`.
+        Returns a callback with all its delivery attempts. Requires the `deliveries:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -1080,10 +1082,10 @@ class Operations:
         self,
         delivery_id: str,
     ) -> t.Resent:
-        """Send a callback again
+        """Resend a callback
 
-        In whatever state it is, with the same `webhook-id` and body and a fresh round of retries.
-        Needs the scope `deliveries:resend`.
+        Resends a callback in any state with the same `webhook-id` and body, and restarts its retries.
+        Requires the `deliveries:resend` scope.
         """
         return self._transport.json(
             "POST",
@@ -1096,12 +1098,12 @@ class Operations:
         limit: int | None = None,
         cursor: str | None = None,
     ) -> Pages[t.CallerIdPoolResource, t.CallerIdPoolResources]:
-        """List pools of caller IDs
+        """List caller ID pools
 
-        A pool is caller IDs that are shown by one rule; campaigns name it in place of a list.
+        A pool is a group of caller IDs with a selection rule. Campaigns can use a pool instead of a list.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -1116,11 +1118,11 @@ class Operations:
         *,
         if_match: int | str | None = None,
     ) -> None:
-        """Delete a pool of caller IDs
+        """Delete a caller ID pool
 
-        Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
 
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
         """
         return self._transport.json(
             "DELETE",
@@ -1132,9 +1134,9 @@ class Operations:
         self,
         pool: str,
     ) -> t.CallerIdPoolResource:
-        """Read a pool of caller IDs
+        """Get a caller ID pool
 
-        A pool is caller IDs that are shown by one rule; campaigns name it in place of a list.
+        A pool is a group of caller IDs with a selection rule. Campaigns can use a pool instead of a list.
         """
         return self._transport.json(
             "GET",
@@ -1150,13 +1152,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.CallerIdPoolWritten | t.ResourceChanges:
-        """Make or change a pool of caller IDs
+        """Create or update a caller ID pool
 
-        Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -1170,9 +1172,9 @@ class Operations:
         self,
         pool: str,
     ) -> t.CallerIdPoolResource:
-        """Take a pool of caller IDs out of its file set
+        """Detach a caller ID pool from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -1187,10 +1189,10 @@ class Operations:
     ) -> Pages[t.CallerIdResource, t.CallerIdResources]:
         """List caller IDs
 
-        A caller ID is a number that callees see. The operator gives and takes it; the account says which applications show it, and in which order.
+        A caller ID is a number shown to callees. The operator assigns and removes it. The account chooses which applications use it, and in what order.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -1207,9 +1209,9 @@ class Operations:
     ) -> None:
         """Delete a caller ID
 
-        Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
 
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
         """
         return self._transport.json(
             "DELETE",
@@ -1221,9 +1223,9 @@ class Operations:
         self,
         caller_id: str,
     ) -> t.CallerIdResource:
-        """Read a caller ID
+        """Get a caller ID
 
-        A caller ID is a number that callees see. The operator gives and takes it; the account says which applications show it, and in which order.
+        A caller ID is a number shown to callees. The operator assigns and removes it. The account chooses which applications use it, and in what order.
         """
         return self._transport.json(
             "GET",
@@ -1239,13 +1241,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.CallerIdWritten | t.ResourceChanges:
-        """Make or change a caller ID
+        """Create or update a caller ID
 
-        Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -1259,9 +1261,9 @@ class Operations:
         self,
         caller_id: str,
     ) -> t.CallerIdResource:
-        """Take a caller ID out of its file set
+        """Detach a caller ID from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -1286,21 +1288,21 @@ class Operations:
     ) -> Pages[t.Call, t.CallPage]:
         """List call records
 
-        The account's calls that are over, newest first, page by page. Conditions are joined by
-        "and". Needs the scope `calls:read`.
+        Returns a page of the account's ended calls, newest first. Filters are combined with AND.
+        Requires the `calls:read` scope.
 
-        :param application: Of this application.
-        :param request_id: Of this request.
-        :param to: To this number, in any form.
-        :param from_: With this caller ID, or from this inbound caller, in any form.
-        :param result: 0 answered, 1 not.
-        :param since: Begun at this time or later (RFC 3339).
-        :param until: Begun before this time (RFC 3339).
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
-        :param call_type: Of this call type. Not indexed: combine it with a time range.
-        :param agent: Legs of the agent with this number.
-        :param queue: Legs that came through this queue.
+        :param application: Filter by application.
+        :param request_id: Filter by request ID.
+        :param to: Filter by called number, in any format.
+        :param from_: Filter by caller ID or inbound caller, in any format.
+        :param result: 0 for answered, 1 for not answered.
+        :param since: Started at or after this time (RFC 3339).
+        :param until: Started before this time (RFC 3339).
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        :param call_type: Filter by call type. Not indexed: combine it with a time range.
+        :param agent: Filter by agent number.
+        :param queue: Filter by queue.
         """
         return self._transport.pages(
             "calls",
@@ -1313,9 +1315,9 @@ class Operations:
         self,
         call_id: str,
     ) -> t.Call:
-        """Read a call record
+        """Get a call record
 
-        One call, waiting, under way or over. Needs the scope `calls:read`.
+        Returns a queued, active or ended call. Requires the `calls:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -1331,12 +1333,12 @@ class Operations:
     ) -> Pages[t.CampaignSummary, t.CampaignPage]:
         """List campaigns
 
-        The account's campaigns, newest first, page by page, with their counts. Needs the scope
-        `calls:read`.
+        Returns a page of the account's campaigns with their counts, newest first. Requires the
+        `calls:read` scope.
 
         :param run_of: Only runs of this recurring campaign.
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "campaigns",
@@ -1351,10 +1353,11 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.Campaign:
-        """Make a campaign
+        """Create a campaign
 
-        A draft: give it its list, look at what it would do, then start it. A misspelt field is
-        refused; other unknown fields are listed in `warnings`. Needs the scope `notices:send`.
+        Creates a draft. Next, upload a contact list, check the dry run and start the campaign. A
+        misspelt field is rejected; other unknown fields are listed in `warnings`. Requires the
+        `notices:send` scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -1371,10 +1374,10 @@ class Operations:
         self,
         campaign_id: str,
     ) -> t.Campaign:
-        """Read a campaign
+        """Get a campaign
 
-        How far it is, and how it is defined. Cheap enough to be asked every second. Its calls are
-        listed by `/api/v1/calls` with `requestId`. Needs the scope `calls:read`.
+        Returns the campaign's progress and definition. You can poll it every second. To list its calls,
+        use `/api/v1/calls` with `requestId`. Requires the `calls:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -1386,13 +1389,12 @@ class Operations:
         campaign_id: str,
         body: t.NewCampaign,
     ) -> t.Campaign:
-        """Change a campaign
+        """Update a campaign
 
-        The body is its whole definition, as reading it gives it. A draft or a paused campaign takes
-        another name, start, end, hours, holidays, zones, retries, caps and caller IDs; what it says, to
-        whom it tells what and its `cron` stay, and another one is refused with the field's name. Numbers
-        that wait are asked about by the new rules, those that are done stay done. Needs the scope
-        `notices:send`.
+        Send the complete definition, as returned by `getCampaign`. In a draft or paused campaign you
+        can change the name, start, end, calling hours, holidays, time zones, retries, caps, caller IDs
+        and `cdrUrl`. The message, the other callback settings and `cron` cannot change; the error names
+        the field. The new rules apply to pending numbers only. Requires the `notices:send` scope.
         """
         return self._transport.json(
             "PUT",
@@ -1406,9 +1408,9 @@ class Operations:
     ) -> t.Campaign:
         """Cancel a campaign
 
-        No further number is called; calls that are under way go on to their end. Runs of a recurring
-        campaign that have begun go on: each is cancelled for itself. A second time changes nothing.
-        Needs the scope `notices:send`.
+        Stops dialling. Calls in progress continue. Runs of a recurring campaign that have already
+        started must be cancelled separately. Repeating the request has no effect. Requires the
+        `notices:send` scope.
         """
         return self._transport.json(
             "POST",
@@ -1424,11 +1426,11 @@ class Operations:
     ) -> Pages[t.CampaignNumber, t.CampaignNumberPage]:
         """List a campaign's numbers
 
-        Each with what became of it or what it waits for, in the order of the list. Needs the scope
-        `calls:read`.
+        Returns each number with its outcome or the reason it is waiting, in list order. Requires the
+        `calls:read` scope.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param after: The `nextAfter` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param after: The `nextAfter` of the previous page.
         """
         return self._transport.pages(
             "numbers",
@@ -1442,11 +1444,12 @@ class Operations:
         campaign_id: str,
         body: Binary,
     ) -> t.UploadedList:
-        """Add to a campaign's list
+        """Add to a contact list
 
-        The body is a list as for uploading one, such as the corrected rows of `rejected.csv`. Its numbers
-        come behind the others; one that the campaign has already is a duplicate, and stays as it is. A
-        draft takes them, and a paused campaign that is no run. Needs the scope `notices:send`.
+        Appends numbers to the campaign's contact list. The body has the same format as an upload, for
+        example the corrected rows of `rejected.csv`. A number that is already listed counts as a
+        duplicate and is unchanged. The campaign must be a draft, or a paused campaign that is not a run
+        of a recurring one. Requires the `notices:send` scope.
         """
         return self._transport.json(
             "POST",
@@ -1460,13 +1463,14 @@ class Operations:
         campaign_id: str,
         body: Binary,
     ) -> t.UploadedList:
-        """Upload a campaign's list
+        """Upload a contact list
 
-        The body is a CSV, text or .xlsx file of at most 16 MiB: a header; a column `number`
-        (or `phone`, `mobile`, `号码`, `手机号` and similar); a column for each `{name}` of the contents;
-        `userdata` and `area` (an area code) if you like. It replaces the list before. A row that cannot be called is
-        not taken: `rejected.csv` gives it back with the reason. A draft takes it, and a paused recurring
-        campaign, for its runs from then on. Needs the scope `notices:send`.
+        Replaces the campaign's contact list. The body is a CSV, text or .xlsx file of at most 16 MiB
+        with a header row. It needs a `number` column (or `phone`, `mobile`, `号码`, `手机号` and similar)
+        and a column for each `{name}` in the contents. `userdata` and `area` (an area code) are
+        optional. Rows that cannot be called are listed in `rejected.csv` with the reason. The campaign
+        must be a draft, or a paused recurring campaign whose later runs use the new list. Requires the
+        `notices:send` scope.
         """
         return self._transport.json(
             "PUT",
@@ -1481,8 +1485,8 @@ class Operations:
     ) -> Answer:
         """Download a campaign's numbers
 
-        All of them as CSV: number, userdata, state, result, rule, calls, nextAt. Needs the scope
-        `calls:read`.
+        Returns all numbers as CSV with the columns number, userdata, state, result, rule, calls and
+        nextAt. Requires the `calls:read` scope.
         """
         return self._transport.file(
             "GET",
@@ -1494,10 +1498,10 @@ class Operations:
         campaign_id: str,
         body: Binary,
     ) -> t.ListPreview:
-        """Preview a campaign's list
+        """Preview a contact list
 
-        Reads a file as an upload does and stores nothing. Returns its columns, the first rows as they will
-        be spoken, counts and rejected rows. Needs the scope `notices:send`.
+        Parses a file as an upload would, without storing it. Returns its columns, the first rows as
+        they will be spoken, counts and rejected rows. Requires the `notices:send` scope.
         """
         return self._transport.json(
             "POST",
@@ -1512,8 +1516,8 @@ class Operations:
     ) -> t.Campaign:
         """Pause a campaign
 
-        No further number is called until it is resumed; calls that are under way go on to their end.
-        A second time changes nothing. Needs the scope `notices:send`.
+        Stops dialling until the campaign is resumed. Calls in progress continue. Repeating the request
+        has no effect. Requires the `notices:send` scope.
         """
         return self._transport.json(
             "POST",
@@ -1524,12 +1528,12 @@ class Operations:
         self,
         campaign_id: str,
     ) -> t.CampaignPlan:
-        """Try a campaign dry
+        """Dry-run a campaign
 
-        What it would do, if it went on now, nobody answered and lines were free: who would be called
-        now, who in which hour, who not and by which rule, and whom the gate would refuse. A recurring one
-        is asked about its next time. It asks about every number that waits and changes nothing. Needs the
-        scope `calls:read`.
+        Evaluates every pending number as if the campaign ran now, lines were free and no call were
+        answered. Shows which numbers would be called now, called later (by hour), skipped by a campaign
+        rule or rejected by the outbound policy. A recurring campaign is evaluated for its next run.
+        Nothing is changed. Requires the `calls:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -1540,11 +1544,11 @@ class Operations:
         self,
         campaign_id: str,
     ) -> Answer:
-        """Download the rows that were not taken
+        """Download rejected rows
 
-        The rows of the last list that were rejected, as CSV in the list's own columns, with
-        `rejectedReason` and `rejectedLine` behind them. Corrected, the file can be added to the list as it
-        is: these two are passed over. Needs the scope `calls:read`.
+        Returns the rejected rows of the last upload as CSV: the original columns, then `rejectedReason`
+        and `rejectedLine`. You can correct the file and add it to the list; these two columns are
+        ignored. Requires the `calls:read` scope.
         """
         return self._transport.file(
             "GET",
@@ -1555,10 +1559,10 @@ class Operations:
         self,
         campaign_id: str,
     ) -> t.CampaignReport:
-        """Read a campaign's report
+        """Get a campaign report
 
-        What came of it so far: numbers and calls by what they came to, how long was talked, and the
-        calls of each hour. Needs the scope `calls:read`.
+        Returns the results so far: numbers and calls by outcome, talk time and calls per hour. Requires
+        the `calls:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -1569,10 +1573,10 @@ class Operations:
         self,
         campaign_id: str,
     ) -> Answer:
-        """Download a campaign's report
+        """Download a campaign report
 
-        The calls of each hour and of all, as CSV: hour, calls, answered, confirmed, talkSeconds; hours
-        in the campaign's own zone. Needs the scope `calls:read`.
+        Returns hourly and total figures as CSV with the columns hour, calls, answered, confirmed and
+        talkSeconds. Hours are in the campaign's time zone. Requires the `calls:read` scope.
         """
         return self._transport.file(
             "GET",
@@ -1585,8 +1589,8 @@ class Operations:
     ) -> t.Campaign:
         """Resume a campaign
 
-        A paused campaign goes on where it was. A second time changes nothing. Needs the scope
-        `notices:send`.
+        Continues a paused campaign where it stopped. Repeating the request has no effect. Requires the
+        `notices:send` scope.
         """
         return self._transport.json(
             "POST",
@@ -1599,8 +1603,8 @@ class Operations:
     ) -> t.Campaign:
         """Start a campaign
 
-        From now on its numbers are called as its rules say; of a recurring one, a run begins each
-        time that it comes round. A second time changes nothing. Needs the scope `notices:send`.
+        Starts dialling according to the campaign's rules. A recurring campaign starts a run at each
+        scheduled time. Repeating the request has no effect. Requires the `notices:send` scope.
         """
         return self._transport.json(
             "POST",
@@ -1610,9 +1614,9 @@ class Operations:
     def list_cdr_export_schedules(
         self,
     ) -> Pages[t.CdrExportSchedule, t.CdrExportSchedules]:
-        """List schedules of exports
+        """List export schedules
 
-        The account's schedules, newest first. Needs the scope `calls:read`.
+        Returns the account's export schedules, newest first. Requires the `calls:read` scope.
         """
         return self._transport.pages(
             "schedules",
@@ -1626,10 +1630,10 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.CdrExportSchedule:
-        """Schedule exports
+        """Create an export schedule
 
-        At each of the times an export is ordered of the calls that began since the one before; it
-        begins when none of these is under way any more. Needs the scope `calls:read`.
+        At each scheduled time, exports the calls that started since the previous export. The export
+        starts once all of those calls have ended. Requires the `calls:read` scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -1646,9 +1650,9 @@ class Operations:
         self,
         schedule_id: str,
     ) -> None:
-        """Delete a schedule of exports
+        """Delete an export schedule
 
-        The exports that came from it stay. Needs the scope `calls:read`.
+        Existing exports are kept. Requires the `calls:read` scope.
         """
         return self._transport.json(
             "DELETE",
@@ -1663,11 +1667,11 @@ class Operations:
     ) -> Pages[t.CdrExport, t.CdrExportPage]:
         """List exports
 
-        The account's exports and pushes of ranges with their progress, newest first. Needs the scope
-        `calls:read`.
+        Returns the account's exports and range pushes with their progress, newest first. Requires the
+        `calls:read` scope.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "exports",
@@ -1682,12 +1686,11 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.CdrExport:
-        """Export call detail records
+        """Export CDRs
 
-        Everything that the conditions pick, newest first, without a limit, written in the background:
-        as CSV or XLSX (a row a leg, further worksheets where one is full) or as JSON Lines (a record a
-        line). What the credential may not see (masked numbers, recordings) is not in the file. Needs
-        the scope `calls:read`.
+        Exports all matching records in the background, newest first. CSV and XLSX have one row per leg,
+        and XLSX adds worksheets as needed. JSON Lines has one record per line. Data that the credential
+        cannot read (masked numbers, recordings) is omitted. Requires the `calls:read` scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -1704,9 +1707,9 @@ class Operations:
         self,
         export_id: str,
     ) -> t.CdrExport:
-        """Read an export
+        """Get an export
 
-        How far it is, and once it is ready a fresh link to its file. Needs the scope `calls:read`.
+        Returns the progress and, once ready, a new download link. Requires the `calls:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -1719,8 +1722,7 @@ class Operations:
     ) -> t.CdrExport:
         """Cancel an export
 
-        It is written no further, and its file is deleted soon. A second time changes nothing. Needs
-        the scope `calls:read`.
+        Stops the export and soon deletes its file. Idempotent. Requires the `calls:read` scope.
         """
         return self._transport.json(
             "POST",
@@ -1735,10 +1737,10 @@ class Operations:
     ) -> Answer:
         """Download an export
 
-        The file itself, or the part that `Range` asks for. Needs the scope `calls:read`, and those
-        besides with which it was ordered: `numbers:read`, `recordings:read`.
+        Returns the file, or the part specified by `Range`. Requires the `calls:read` scope, plus
+        `numbers:read` and `recordings:read` if the export was created with them.
 
-        :param range: The part that is asked for, `bytes=0-65535`; one range.
+        :param range: A single byte range, such as `bytes=0-65535`.
         """
         return self._transport.file(
             "GET",
@@ -1765,30 +1767,30 @@ class Operations:
         limit: int | None = None,
         cursor: str | None = None,
     ) -> Pages[t.CallDetailRecord, t.CdrPage]:
-        """Search call detail records
+        """Search CDRs
 
-        The account's conversations that are over, of every kind, newest first, page by page; each once,
-        at the first of its legs that the conditions pick. Conditions are joined by "and". `requestId`,
-        `to`, `agent`, `queue`, `from`, `application` and the time are answered from an index, however
-        many records there are; the others look at up to 50,000 records a page, give what was found, and
-        say in `scannedUntil` how far they came: `nextCursor` goes on from there. Nothing is counted.
-        Needs the scope `calls:read`.
+        Returns a page of the account's ended conversations of all types, newest first. Each appears
+        once, at its first matching leg. Filters are combined with AND. `requestId`, `to`, `agent`,
+        `queue`, `from`, `application` and the time range use an index. Other filters scan up to 50,000
+        records per page; `scannedUntil` shows where the scan stopped, and `nextCursor` continues it. No
+        total is returned. Requires the `calls:read` scope.
 
-        :param application: Of this application.
-        :param request_id: Of this request.
-        :param call_type: Of this kind.
-        :param to: One of whose legs called this number, in any form: a click's caller or callee.
-        :param from_: One of whose legs showed this line number, in any form.
-        :param agent: One of whose legs called the agent of this number (`agentNo`).
-        :param queue: One of whose legs came through the queue of this name.
-        :param trunk: One of whose legs was last dialled on this trunk.
-        :param cause: One of whose legs has this cause.
-        :param result: 0 the callee answered, 1 not.
-        :param bye_type: Click-to-call that ended so, 0 to 5.
-        :param since: Begun at this time or later (RFC 3339).
-        :param until: Begun before this time (RFC 3339).
-        :param limit: The most records to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param application: Filter by application.
+        :param request_id: Filter by request ID.
+        :param call_type: Filter by call type.
+        :param to: Filter by any leg's called number, in any format. Matches both the caller and the callee of
+            a click-to-call.
+        :param from_: Filter by any leg's caller ID, in any format.
+        :param agent: Filter by any leg's agent number (`agentNo`).
+        :param queue: Filter by any leg's queue name.
+        :param trunk: Filter by any leg's last trunk.
+        :param cause: Filter by any leg's cause.
+        :param result: 0 if the callee answered, otherwise 1.
+        :param bye_type: Filter by click-to-call hang-up reason, 0 to 5.
+        :param since: Started at or after this time (RFC 3339).
+        :param until: Started before this time (RFC 3339).
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "cdrs",
@@ -1803,11 +1805,11 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.CdrPushed:
-        """Push call detail records again
+        """Resend CDRs in bulk
 
-        As callbacks `{"cdrs":[…]}` of up to 500 records each to the `cdr_url` of their applications:
-        those of `ids` at once, or else a range of any length in the background. Needs the scope
-        `deliveries:resend`.
+        Sends `{"cdrs":[…]}` callbacks of up to 500 records to each application's `cdr_url`. Records
+        listed in `ids` are sent immediately. A range of any length is sent in the background. Requires
+        the `deliveries:resend` scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -1824,10 +1826,10 @@ class Operations:
         self,
         cdr_id: str,
     ) -> t.CallDetailRecord:
-        """Read a call detail record
+        """Get a CDR
 
-        By its `conversationSid`, or by the `callSid` or `callid` of any of its legs. Needs the scope
-        `calls:read`.
+        Finds a call detail record by its `conversationSid`, or by the `callSid` or `callid` of any leg.
+        Requires the `calls:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -1838,11 +1840,11 @@ class Operations:
         self,
         cdr_id: str,
     ) -> t.CdrPushed:
-        """Push a call detail record again
+        """Resend a CDR
 
-        What was sent of it is sent again, with the same `webhook-id` and body and a fresh round of
-        retries. Where nothing was sent, for there was no address then, its record goes to the
-        application's `cdr_url`. Needs the scope `deliveries:resend`.
+        Resends the record's callbacks with the same `webhook-id` and body, and restarts their retries.
+        If none was sent because no URL was set, the record goes to the application's `cdr_url`.
+        Requires the `deliveries:resend` scope.
         """
         return self._transport.json(
             "POST",
@@ -1853,10 +1855,10 @@ class Operations:
         self,
         conversation_id: str,
     ) -> t.Conversation:
-        """Read a conversation's events
+        """Get a conversation's events
 
-        Every event of a conversation that is over, in order. `getTimeline` says more, and says it of
-        conversations that are not over too. Needs the scope `calls:read`.
+        Returns all events of an ended conversation, in order. `getTimeline` has more detail and also
+        covers conversations that have not ended. Requires the `calls:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -1867,12 +1869,11 @@ class Operations:
         self,
         conversation_id: str,
     ) -> Iterator[t.ConversationTimelineEvent]:
-        """Follow a conversation
+        """Stream a conversation's timeline
 
-        As server-sent events: first what has happened, then what happens, then how its callbacks were
-        taken, and `end`. It may be followed from the moment that its request was accepted. At the limit of
-        streams of the account or the conversation it is refused with `too_many_streams`. Needs the scope
-        `calls:read`.
+        Sends server-sent events: past events, live events, callback results and finally `end`. The
+        stream is available as soon as the request is accepted. Fails with `too_many_streams` at the
+        account's or conversation's stream limit. Requires the `calls:read` scope.
         """
         return self._transport.follow(
             "GET",
@@ -1885,17 +1886,17 @@ class Operations:
         *,
         format: t.SipFormat | None = None,
     ) -> Answer:
-        """Read a conversation's SIP messages
+        """Get a conversation's SIP trace
 
-        What went between us and the carrier, while the conversation runs, and afterwards if its
-        messages were kept: usually those of calls that failed. Credentials are removed. Who the
-        carrier is and where it can be reached is not shown: hosts, addresses and what else is not
-        known to be harmless stand as `…`, and the addresses are ones that are reserved for
-        documentation. Needs the scope `calls:read`.
+        Returns the SIP messages exchanged with the carrier. They are available during the conversation,
+        and afterwards if they were stored, usually for failed calls. Credentials are removed and the
+        carrier is hidden: hosts, addresses and other values not known to be safe appear as `…` or as
+        addresses reserved for documentation. Requires the `calls:read` scope.
 
-        404 with the code `sip_trace_not_kept` says which setting of the node keeps them.
+        If the trace was not stored, a 404 with the code `sip_trace_not_kept` names the setting that
+        controls this.
 
-        :param format: How they are given; `json` where nothing is said.
+        :param format: The output format. Default: `json`.
         """
         return self._transport.file(
             "GET",
@@ -1907,12 +1908,12 @@ class Operations:
         self,
         conversation_id: str,
     ) -> t.ConversationTimeline:
-        """Read a conversation's timeline
+        """Get a conversation's timeline
 
-        Everything of one conversation of any kind in one ordered story, waiting, under way or over: the
-        request that caused it, the gate's decision, what happened to each leg, prompts and keys, what the
-        media were like, recordings, and every try at every callback. Needs the scope `calls:read`;
-        recordings and callbacks are shown to whoever may read them.
+        Returns the ordered history of a queued, active or ended conversation of any type: the request,
+        the policy decision, leg events, prompts, key presses, media quality, recordings and callback
+        attempts. Requires the `calls:read` scope. Recordings and callbacks are included only if the
+        credential can read them.
         """
         return self._transport.json(
             "GET",
@@ -1926,14 +1927,14 @@ class Operations:
         limit: int | None = None,
         cursor: str | None = None,
     ) -> Pages[t.DoNotCall, t.DoNotCallPage]:
-        """List numbers not to be called
+        """List do-not-call numbers
 
-        The account's list, newest first, page by page; or one number of it, to see whether it is
-        there. Needs the scope `calls:read`.
+        Returns a page of the account's do-not-call list, newest first. Filter by number to check
+        whether it is listed. Requires the `calls:read` scope.
 
-        :param number: Only this number, in any spelling.
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param number: Filter by number, in any format.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "numbers",
@@ -1946,11 +1947,12 @@ class Operations:
         self,
         body: t.NewDoNotCall,
     ) -> t.AddedDoNotCall:
-        """Add a number not to be called
+        """Add a do-not-call number
 
-        From the answer on no notice, batch or campaign of the account dials the number; a call that
-        is under way goes on. A number that is there stays as it is. Captchas and clicks do not ask
-        the list: their callees have just asked for the call. Needs the scope `notices:send`.
+        Once this request returns, the account's notifications, batches and campaigns no longer dial the
+        number. A call in progress continues. An existing entry is unchanged. Verification codes and
+        click-to-call ignore the list, because the callee requested the call. Requires the
+        `notices:send` scope.
         """
         return self._transport.json(
             "POST",
@@ -1964,8 +1966,8 @@ class Operations:
     ) -> t.ListPreview:
         """Preview a do-not-call file
 
-        Reads a file as an upload does and stores nothing. Returns its columns, first numbers, counts and
-        rejected rows. Needs the scope `notices:send`.
+        Parses a file as an upload would, without storing it. Returns its columns, first numbers, counts
+        and rejected rows. Requires the `notices:send` scope.
         """
         return self._transport.json(
             "POST",
@@ -1978,11 +1980,11 @@ class Operations:
         self,
         body: Binary,
     ) -> t.UploadedDoNotCall:
-        """Upload numbers not to be called
+        """Upload do-not-call numbers
 
-        The body is a CSV, text or .xlsx file of at most 16 MiB. Number columns are found by their headers
-        or contents. Every phone number is listed, or its row is reported in `reasons`. Needs the scope
-        `notices:send`.
+        The body is a CSV, text or .xlsx file of at most 16 MiB. Number columns are detected by their
+        headers or contents. Each phone number is either added or reported in `reasons`. Requires the
+        `notices:send` scope.
         """
         return self._transport.json(
             "POST",
@@ -1995,10 +1997,10 @@ class Operations:
         self,
         number: str,
     ) -> None:
-        """Remove a number not to be called
+        """Remove a do-not-call number
 
-        The number may be called again; campaigns that have closed it do not come back to it. Needs
-        the scope `notices:send`.
+        Allows calls to the number again. Campaigns that already skipped it do not retry it. Requires
+        the `notices:send` scope.
         """
         return self._transport.json(
             "DELETE",
@@ -2012,7 +2014,7 @@ class Operations:
         """Simulate a call through a flow
 
         Runs a stored or draft flow until it needs another input. To continue, send the request again
-        with that input added. Makes no call and no HTTP request. Needs the scope `settings:read`.
+        with that input added. Makes no call and no HTTP request. Requires the `settings:read` scope.
         """
         return self._transport.json(
             "POST",
@@ -2027,7 +2029,7 @@ class Operations:
         """Validate a flow
 
         Lists a draft's problems, including unknown references and routing loops, without saving it.
-        Type errors come first, one per step. Needs the scope `settings:read`.
+        Type errors come first, one per step. Requires the `settings:read` scope.
         """
         return self._transport.json(
             "POST",
@@ -2043,10 +2045,10 @@ class Operations:
     ) -> Pages[t.FlowResource, t.FlowResources]:
         """List flows
 
-        A flow is what callers go through first (IVR): steps that speak, ask and lead to one another. Steps that nobody comes to and rounds without an end are refused.
+        A flow is an IVR made of linked steps that play messages and collect input. Unreachable steps and endless loops are rejected.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -2063,9 +2065,9 @@ class Operations:
     ) -> None:
         """Delete a flow
 
-        Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
 
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
         """
         return self._transport.json(
             "DELETE",
@@ -2077,9 +2079,9 @@ class Operations:
         self,
         flow: str,
     ) -> t.FlowResource:
-        """Read a flow
+        """Get a flow
 
-        A flow is what callers go through first (IVR): steps that speak, ask and lead to one another. Steps that nobody comes to and rounds without an end are refused.
+        A flow is an IVR made of linked steps that play messages and collect input. Unreachable steps and endless loops are rejected.
         """
         return self._transport.json(
             "GET",
@@ -2095,13 +2097,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.FlowWritten | t.ResourceChanges:
-        """Make or change a flow
+        """Create or update a flow
 
-        Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -2115,9 +2117,9 @@ class Operations:
         self,
         flow: str,
     ) -> t.FlowResource:
-        """Take a flow out of its file set
+        """Detach a flow from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -2134,7 +2136,7 @@ class Operations:
         """Roll back a flow
 
         Validates an earlier document and saves it as a new version. Calls in progress keep their
-        version. Needs the scope `settings:write`.
+        version. Requires the `settings:write` scope.
 
         :param if_match: Roll back only if this is the current version.
         """
@@ -2151,7 +2153,7 @@ class Operations:
     ) -> Pages[t.FlowVersion, t.FlowVersionList]:
         """List a flow's versions
 
-        The last 50 versions with their documents. Needs the scope `settings:read`.
+        Returns the last 50 versions with their documents. Requires the `settings:read` scope.
         """
         return self._transport.pages(
             "versions",
@@ -2167,10 +2169,10 @@ class Operations:
     ) -> Pages[t.InboundNumberResource, t.InboundNumberResources]:
         """List inbound numbers
 
-        An inbound number is one under which the account can be called. The operator gives and takes it; the account says where its calls go.
+        An inbound number receives calls for the account. The operator assigns and removes it. The account chooses where its calls go.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -2187,9 +2189,9 @@ class Operations:
     ) -> None:
         """Delete an inbound number
 
-        Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
 
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
         """
         return self._transport.json(
             "DELETE",
@@ -2201,9 +2203,9 @@ class Operations:
         self,
         inbound_number: str,
     ) -> t.InboundNumberResource:
-        """Read an inbound number
+        """Get an inbound number
 
-        An inbound number is one under which the account can be called. The operator gives and takes it; the account says where its calls go.
+        An inbound number receives calls for the account. The operator assigns and removes it. The account chooses where its calls go.
         """
         return self._transport.json(
             "GET",
@@ -2219,13 +2221,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.InboundNumberWritten | t.ResourceChanges:
-        """Make or change an inbound number
+        """Create or update an inbound number
 
-        Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -2239,9 +2241,9 @@ class Operations:
         self,
         inbound_number: str,
     ) -> t.InboundNumberResource:
-        """Take an inbound number out of its file set
+        """Detach an inbound number from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -2253,7 +2255,7 @@ class Operations:
     ) -> Pages[t.Invitation, t.InvitationList]:
         """List invitations
 
-        Without their links. Needs the scope `users:manage`.
+        Links are not returned. Requires the `users:manage` scope.
         """
         return self._transport.pages(
             "invitations",
@@ -2269,10 +2271,10 @@ class Operations:
     ) -> t.InvitationLink:
         """Invite a user
 
-        Gives a link by which they set their password. Where the platform sends mail it goes to them, too, in
-        Chinese or as `Accept-Language` says. It holds for a week and is good once; a second invitation takes
-        the first one's place. An account has at most 1,000 users, those included who are invited. Needs the
-        scope `users:manage`.
+        Returns a link where the user sets a password. If email is configured, the link is also emailed
+        in the `Accept-Language` language (Chinese by default). The link is valid for one week and one
+        use. A new invitation replaces the previous one. An account can have at most 1,000 users,
+        including invited users. Requires the `users:manage` scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -2291,7 +2293,7 @@ class Operations:
     ) -> t.SignedIn:
         """Accept a link
 
-        Sets the password of whom it is for, and signs them in as `signIn` does. The link is used up.
+        Sets the recipient's password, signs them in as `signIn` does, and consumes the link.
         """
         return self._transport.json(
             "POST",
@@ -2304,9 +2306,9 @@ class Operations:
         self,
         body: t.LinkToken,
     ) -> t.Link:
-        """Look at a link
+        """Inspect a link
 
-        Says for whom an invitation or a link to set another password is, without using it.
+        Returns the recipient of an invitation or password reset link, without consuming the link.
         """
         return self._transport.json(
             "POST",
@@ -2319,9 +2321,9 @@ class Operations:
         self,
         invitation_id: str,
     ) -> None:
-        """Withdraw an invitation
+        """Revoke an invitation
 
-        Needs the scope `users:manage`.
+        The invitation link stops working. Requires the `users:manage` scope.
         """
         return self._transport.json(
             "DELETE",
@@ -2331,10 +2333,10 @@ class Operations:
     def list_jobs(
         self,
     ) -> Pages[t.JobQueue, t.JobQueues]:
-        """List queues of background work
+        """List job queues
 
-        How much waits and runs on all nodes, how it went, and what went wrong last. Needs the
-        operator's token.
+        Returns each queue's pending and running jobs across all nodes, its results and its last error.
+        Requires the operator token.
         """
         return self._transport.pages(
             "queues",
@@ -2350,11 +2352,11 @@ class Operations:
     ) -> Pages[t.DeadLetter, t.DeadLetterPage]:
         """List dead letters
 
-        Background work that was given up: it kept failing, or its process ended in its midst again
-        and again. Needs the operator's token.
+        Returns background jobs that were abandoned after repeated failures or process crashes. Requires
+        the operator token.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "deadLetters",
@@ -2369,8 +2371,8 @@ class Operations:
     ) -> None:
         """Delete a dead letter
 
-        It is forgotten, and how often its work failed. What comes again by a schedule does so. Needs
-        the operator's token.
+        Deletes the entry and its failure count. Scheduled jobs keep their schedule. Requires the
+        operator token.
         """
         return self._transport.json(
             "DELETE",
@@ -2381,10 +2383,10 @@ class Operations:
         self,
         dead_letter_id: str,
     ) -> None:
-        """Run a dead letter again
+        """Retry a dead letter
 
-        It leaves the list and is tried at once; one more failure brings it back. An export that had
-        failed is written again. Needs the operator's token.
+        Removes the job from the list and runs it immediately. One more failure returns it to the list.
+        A failed export is written again. Requires the operator token.
         """
         return self._transport.json(
             "POST",
@@ -2399,11 +2401,11 @@ class Operations:
     ) -> Pages[t.JobSchedule, t.JobSchedulePage]:
         """List cron schedules
 
-        The recurring campaigns and exports of all accounts, and when each comes next. Needs the
-        operator's token.
+        Returns the recurring campaigns and exports of all accounts with their next run times. Requires
+        the operator token.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "schedules",
@@ -2418,7 +2420,7 @@ class Operations:
     ) -> None:
         """Run a job now
 
-        Beside its schedule. Needs the operator's token.
+        Runs the job in addition to its schedule. Requires the operator token.
         """
         return self._transport.json(
             "POST",
@@ -2432,10 +2434,10 @@ class Operations:
     ) -> Pages[t.LiveConversation, t.LiveConversations]:
         """List live conversations
 
-        The account's conversations of every kind that are under way, on whichever node, newest first. Those
-        that still wait in the queue are not among them. Needs the scope `calls:read`.
+        Returns the account's active conversations of all types on all nodes, newest first. Queued
+        conversations are excluded. Requires the `calls:read` scope.
 
-        :param limit: The most rows to give, 1 to 500.
+        :param limit: The page size, 1 to 500.
         """
         return self._transport.pages(
             "conversations",
@@ -2447,9 +2449,9 @@ class Operations:
     def get_me(
         self,
     ) -> t.Me:
-        """Read who you are
+        """Get the current user
 
-        The signed-in user, with the role and the scopes that they have now.
+        Returns the signed-in user with their current role and scopes.
         """
         return self._transport.json(
             "GET",
@@ -2461,7 +2463,7 @@ class Operations:
     ) -> t.AgentToken:
         """Get a PhoneKit token for my agent
 
-        For the agent whose `user` is the signed-in user.
+        Returns a token for the agent whose `user` is the signed-in user.
         """
         return self._transport.json(
             "POST",
@@ -2474,7 +2476,7 @@ class Operations:
     ) -> None:
         """Change your password
 
-        Your other sessions end.
+        Also ends your other sessions.
         """
         return self._transport.json(
             "PUT",
@@ -2486,9 +2488,9 @@ class Operations:
         self,
         body: t.OwnPassword,
     ) -> None:
-        """Remove the second factor
+        """Turn off two-factor authentication
 
-        Signing in needs the password only.
+        Afterwards, sign-in requires only the password.
         """
         return self._transport.json(
             "DELETE",
@@ -2500,10 +2502,10 @@ class Operations:
         self,
         body: t.OwnPassword,
     ) -> t.SecondFactor:
-        """Begin a second factor
+        """Set up two-factor authentication
 
-        Gives the secret for an authenticator app (TOTP, RFC 6238). It counts once it is confirmed. Takes your
-        password, so that nobody who has copied an access token locks you out.
+        Returns the secret for an authenticator app (TOTP, RFC 6238). It takes effect once confirmed.
+        Your password is required, so that a stolen access token cannot lock you out.
         """
         return self._transport.json(
             "POST",
@@ -2515,10 +2517,10 @@ class Operations:
         self,
         body: t.FirstCode,
     ) -> t.RecoveryCodes:
-        """Confirm the second factor
+        """Confirm two-factor authentication
 
-        By the app's first code. From now on signing in needs one; ten recovery codes stand in for a lost
-        app.
+        Send the first code from the app. From then on, sign-in requires a code. Returns ten recovery
+        codes to use if you lose the app.
         """
         return self._transport.json(
             "POST",
@@ -2532,12 +2534,12 @@ class Operations:
         limit: int | None = None,
         cursor: str | None = None,
     ) -> Pages[t.MediaResource, t.MediaResources]:
-        """List recordings' documents
+        """List audio file documents
 
-        A recording of a media library as files have it, and who manages it. It is named by its application and itself, `{appid}/{mediaName}`, with `%2F` for the slash in paths. Its sound is not here: the operations on media take and give it.
+        An audio file's resource document and its manager. Its key is `{appid}/{mediaName}`, with the slash written as `%2F` in paths. Use the media operations to upload or download the audio.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -2550,9 +2552,9 @@ class Operations:
         self,
         recording: str,
     ) -> t.MediaResource:
-        """Read a recording's document
+        """Get an audio file document
 
-        A recording of a media library as files have it, and who manages it. It is named by its application and itself, `{appid}/{mediaName}`, with `%2F` for the slash in paths. Its sound is not here: the operations on media take and give it.
+        An audio file's resource document and its manager. Its key is `{appid}/{mediaName}`, with the slash written as `%2F` in paths. Use the media operations to upload or download the audio.
         """
         return self._transport.json(
             "GET",
@@ -2568,13 +2570,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.MediaWritten | t.ResourceChanges:
-        """Make or change a recording's document
+        """Create or update an audio file document
 
-        Replaces the recording's document, or makes one: of a file that the account has in one of its libraries already, named by its `sha256`. Other files are uploaded, or come with `yunling apply`. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces an audio file's document. `sha256` must identify a file that is already in one of the account's libraries. Add new files by upload or with `yunling apply`. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -2588,9 +2590,9 @@ class Operations:
         self,
         recording: str,
     ) -> t.MediaResource:
-        """Take a recording's document out of its file set
+        """Detach an audio file document from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -2601,10 +2603,11 @@ class Operations:
         self,
         email: str,
     ) -> None:
-        """Remove an operator's second factor
+        """Reset an operator's two-factor authentication
 
-        For who runs the platform and has lost it: operators are users of no account, so nobody else manages
-        them. They sign in with the password alone until they set another. For the platform's operator.
+        Use this when an operator has lost their authenticator; operators belong to no account that
+        could manage them. They sign in with only their password until they set it up again. For
+        platform operators only.
         """
         return self._transport.json(
             "DELETE",
@@ -2616,13 +2619,13 @@ class Operations:
         *,
         hours: int | None = None,
     ) -> t.Overview:
-        """Read the overview
+        """Get the account overview
 
-        How the account's calls go: what is under way, calls by the hour, callbacks that do not get through,
-        and what failed last, with the reason in words. Quick however many calls there were. Needs the scope
-        `calls:read`; callbacks are shown to whoever may read them.
+        Returns active calls, calls per hour, failing callbacks and recent failures with their reasons.
+        The response time does not depend on call volume. Requires the `calls:read` scope. Callbacks are
+        included only if the credential can read them.
 
-        :param hours: How many hours to show, 1 to 744; 24 where nothing is said.
+        :param hours: The number of hours to return, 1 to 744. Default: 24.
         """
         return self._transport.json(
             "GET",
@@ -2634,11 +2637,11 @@ class Operations:
         self,
         body: t.ForgottenPassword,
     ) -> None:
-        """Ask for a link to set another password
+        """Request a password reset
 
-        For who has forgotten theirs. It comes by mail, in Chinese or as `Accept-Language` says, one for each
-        account that has the address as a user; it holds for a day and is good once. An address that nobody
-        has is answered the same. Where the platform sends no mail (`getSignInOptions`) this is refused.
+        Emails one reset link for each account that the address belongs to, in the `Accept-Language`
+        language (Chinese by default). A link is valid for one day and one use. The response is the same
+        for an unknown address. Fails if email is not configured (see `getSignInOptions`).
         """
         return self._transport.json(
             "POST",
@@ -2650,10 +2653,10 @@ class Operations:
     def get_policy(
         self,
     ) -> t.Policy:
-        """Read the limits in force
+        """Get effective limits
 
-        Limits and usual values as they hold for the account now, each with who set it. Needs the scope
-        `settings:read`.
+        Returns the account's current limits and defaults, each with its source. Requires the
+        `settings:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -2663,9 +2666,10 @@ class Operations:
     def list_prompt_packs(
         self,
     ) -> Pages[t.PromptPack, t.PromptPacks]:
-        """List the prompt packs
+        """List prompt packs
 
-        The voices in which numbers, money, dates and times are spoken. Needs the scope `settings:read`.
+        Returns the voices used to speak numbers, amounts, dates and times. Requires the `settings:read`
+        scope.
         """
         return self._transport.pages(
             "promptPacks",
@@ -2678,7 +2682,7 @@ class Operations:
     ) -> t.QueueCalls:
         """List pending queue calls
 
-        Includes promised call-backs. Scope `calls:read`.
+        Includes promised call-backs. Requires the `calls:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -2693,8 +2697,8 @@ class Operations:
     ) -> t.AcceptedQueueCall:
         """Dial a customer into a queue
 
-        The customer is dialled once, when the queue is open, an agent is free and no caller waits.
-        A queue holds at most 10,000 such calls, for up to 10 days. Scope `calls:dial`.
+        The customer is dialled once, when the queue is open, an agent is free and no caller is waiting.
+        A queue holds at most 10,000 such calls, for up to 10 days. Requires the `calls:dial` scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -2713,7 +2717,8 @@ class Operations:
     ) -> None:
         """Cancel a queue call
 
-        Works until the customer is dialled. No CDR is written. Scope `calls:dial`.
+        Cancels a queue call that has not been dialled yet. No CDR is written. Requires the `calls:dial`
+        scope.
         """
         return self._transport.json(
             "DELETE",
@@ -2728,10 +2733,10 @@ class Operations:
     ) -> Pages[t.QueueResource, t.QueueResources]:
         """List queues
 
-        A queue is where callers wait for an agent: whom it asks first, what callers hear, how long they wait, and where they go then.
+        A queue holds callers until an agent is free. It defines the routing strategy, hold audio, maximum wait and overflow destinations.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -2748,9 +2753,9 @@ class Operations:
     ) -> None:
         """Delete a queue
 
-        Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
 
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
         """
         return self._transport.json(
             "DELETE",
@@ -2762,9 +2767,9 @@ class Operations:
         self,
         queue: str,
     ) -> t.QueueResource:
-        """Read a queue
+        """Get a queue
 
-        A queue is where callers wait for an agent: whom it asks first, what callers hear, how long they wait, and where they go then.
+        A queue holds callers until an agent is free. It defines the routing strategy, hold audio, maximum wait and overflow destinations.
         """
         return self._transport.json(
             "GET",
@@ -2780,13 +2785,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.QueueWritten | t.ResourceChanges:
-        """Make or change a queue
+        """Create or update a queue
 
-        Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -2800,9 +2805,9 @@ class Operations:
         self,
         queue: str,
     ) -> t.QueueResource:
-        """Take a queue out of its file set
+        """Detach a queue from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -2821,15 +2826,15 @@ class Operations:
     ) -> Pages[t.Recording, t.RecordingPage]:
         """List recordings
 
-        The account's recordings, newest first, page by page. Conditions are joined by "and". Needs
-        the scope `recordings:read`.
+        Returns a page of the account's call recordings, newest first. Filters are combined with AND.
+        Requires the `recordings:read` scope.
 
-        :param application: Of this application.
-        :param conversation_id: Of this conversation.
-        :param since: Begun at this time or later (RFC 3339).
-        :param until: Begun before this time (RFC 3339).
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param application: Filter by application.
+        :param conversation_id: Filter by conversation.
+        :param since: Started at or after this time (RFC 3339).
+        :param until: Started before this time (RFC 3339).
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "recordings",
@@ -2842,9 +2847,9 @@ class Operations:
         self,
         recording_id: str,
     ) -> t.Recording:
-        """Read what is known of a recording
+        """Get a recording
 
-        Needs the scope `recordings:read`.
+        Returns a call recording's metadata. Requires the `recordings:read` scope.
         """
         return self._transport.json(
             "GET",
@@ -2857,11 +2862,11 @@ class Operations:
         *,
         range: str | None = None,
     ) -> Answer:
-        """Listen to a recording
+        """Download a recording
 
-        The file itself, or the part that `Range` asks for. Needs the scope `recordings:read`.
+        Returns the audio file, or the part specified by `Range`. Requires the `recordings:read` scope.
 
-        :param range: The part that is asked for, `bytes=0-65535`; one range.
+        :param range: A single byte range, such as `bytes=0-65535`.
         """
         return self._transport.file(
             "GET",
@@ -2877,7 +2882,8 @@ class Operations:
     ) -> t.AgentReport:
         """Get the agent report
 
-        Calls, handle time and time in each activity, for up to 366 days. Needs the scope `calls:read`.
+        Calls, handle time and time in each activity, for up to 366 days. Requires the `calls:read`
+        scope.
 
         :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
         :param until: The exclusive end (RFC 3339). Default: now.
@@ -2896,7 +2902,7 @@ class Operations:
     ) -> Answer:
         """Download the agent report
 
-        The agent report as CSV, with the same limit. Needs the scope `calls:read`.
+        The agent report as CSV, with the same limit. Requires the `calls:read` scope.
 
         :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
         :param until: The exclusive end (RFC 3339). Default: now.
@@ -2917,8 +2923,8 @@ class Operations:
     ) -> t.QueueReport:
         """Get the queue report
 
-        Service level, abandon rate and handle time by queue and interval. Covers up to 366 days by
-        day, and 31 days otherwise. Needs the scope `calls:read`.
+        Service level, abandon rate and handle time by queue and interval. Covers up to 366 days by day,
+        and 31 days otherwise. Requires the `calls:read` scope.
 
         :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
         :param until: The exclusive end (RFC 3339). Default: now.
@@ -2941,7 +2947,7 @@ class Operations:
     ) -> Answer:
         """Download the queue report
 
-        The queue report as CSV, with the same limits. Needs the scope `calls:read`.
+        The queue report as CSV, with the same limits. Requires the `calls:read` scope.
 
         :param since: The start (RFC 3339). Default: midnight before `until`, in the account's zone.
         :param until: The exclusive end (RFC 3339). Default: now.
@@ -2967,24 +2973,24 @@ class Operations:
         limit: int | None = None,
         cursor: str | None = None,
     ) -> Pages[t.LoggedRequest, t.LoggedRequestPage]:
-        """List requests
+        """List API requests
 
-        The requests that the account's programs made on both interfaces in the last days, newest first; how
-        many days is the operator's setting `request_log.keep_days`. What people do in the console is not
-        among them, and of a flood only a part. A request appears within a second or two. Conditions are
-        joined by "and". Only `requestId` and the time are answered from an index; with others a page looks
-        at up to 50,000 requests, and may have few or none and yet a `nextCursor`. Needs the scope
-        `audit:read`.
+        Returns the account's recent requests to both APIs, newest first. The operator sets the
+        retention with `request_log.keep_days`. Console actions are excluded, and only some requests are
+        logged under heavy load. A request appears within about two seconds. Filters are combined with
+        AND. Only `requestId` and the time range use an index. Other filters scan up to 50,000 requests
+        per page, so a short or empty page can still have a `nextCursor`. Requires the `audit:read`
+        scope.
 
-        :param path: Whose path begins so.
-        :param method: With this HTTP method.
-        :param status: With this HTTP status.
-        :param code: With this `code` or `errorCode`.
-        :param request_id: An `x-request-id`, or the `requestid` or `conversationSid` that was answered.
-        :param since: Which came at this time or later (RFC 3339).
-        :param until: Which came before this time (RFC 3339).
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param path: Filter by path prefix.
+        :param method: Filter by HTTP method.
+        :param status: Filter by HTTP status.
+        :param code: Filter by `code` or `errorCode`.
+        :param request_id: Filter by `x-request-id`, or by the `requestid` or `conversationSid` returned.
+        :param since: Received at or after this time (RFC 3339).
+        :param until: Received before this time (RFC 3339).
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "requests",
@@ -3001,10 +3007,10 @@ class Operations:
     ) -> Pages[t.RouteResource, t.RouteResources]:
         """List routes
 
-        A route says which trunks carry calls to the numbers with a prefix. For the platform's operator.
+        A route selects the trunks for numbers with a given prefix. For platform operators only.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -3021,9 +3027,9 @@ class Operations:
     ) -> None:
         """Delete a route
 
-        Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
 
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
         """
         return self._transport.json(
             "DELETE",
@@ -3035,9 +3041,9 @@ class Operations:
         self,
         prefix: str,
     ) -> t.RouteResource:
-        """Read a route
+        """Get a route
 
-        A route says which trunks carry calls to the numbers with a prefix. For the platform's operator.
+        A route selects the trunks for numbers with a given prefix. For platform operators only.
         """
         return self._transport.json(
             "GET",
@@ -3053,13 +3059,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.RouteWritten | t.ResourceChanges:
-        """Make or change a route
+        """Create or update a route
 
-        Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -3073,9 +3079,9 @@ class Operations:
         self,
         prefix: str,
     ) -> t.RouteResource:
-        """Take a route out of its file set
+        """Detach a route from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -3090,10 +3096,10 @@ class Operations:
     ) -> Pages[t.ScheduleResource, t.ScheduleResources]:
         """List schedules
 
-        A schedule says when somebody is there: business hours, holidays, and working days that make up for them.
+        A schedule defines business hours, holidays and make-up workdays.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -3110,9 +3116,9 @@ class Operations:
     ) -> None:
         """Delete a schedule
 
-        Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
 
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
         """
         return self._transport.json(
             "DELETE",
@@ -3124,9 +3130,9 @@ class Operations:
         self,
         schedule: str,
     ) -> t.ScheduleResource:
-        """Read a schedule
+        """Get a schedule
 
-        A schedule says when somebody is there: business hours, holidays, and working days that make up for them.
+        A schedule defines business hours, holidays and make-up workdays.
         """
         return self._transport.json(
             "GET",
@@ -3142,13 +3148,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.ScheduleWritten | t.ResourceChanges:
-        """Make or change a schedule
+        """Create or update a schedule
 
-        Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -3162,9 +3168,9 @@ class Operations:
         self,
         schedule: str,
     ) -> t.ScheduleResource:
-        """Take a schedule out of its file set
+        """Detach a schedule from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -3176,7 +3182,8 @@ class Operations:
     ) -> Pages[t.Session, t.SessionList]:
         """List your sessions
 
-        Where the user who asks is signed in. A user has at most 100 sessions: the next one ends the oldest.
+        Returns the current user's sessions. A user can have at most 100; a further sign-in ends the
+        oldest.
         """
         return self._transport.pages(
             "sessions",
@@ -3190,9 +3197,8 @@ class Operations:
     ) -> t.SignedIn:
         """Sign in
 
-        With a user's e-mail and password. The answer has an access token for the `Authorization`
-        header, and sets a cookie that only refreshing sees. What was wrong of a refused pair is not
-        told.
+        Authenticates with email and password. Returns an access token for the `Authorization` header
+        and sets a refresh cookie. An error does not reveal which credential was wrong.
         """
         return self._transport.json(
             "POST",
@@ -3207,7 +3213,7 @@ class Operations:
     ) -> None:
         """Sign out
 
-        Ends a session of the user who asks, at once.
+        Ends one of the current user's sessions immediately.
         """
         return self._transport.json(
             "DELETE",
@@ -3217,9 +3223,9 @@ class Operations:
     def get_sign_in_options(
         self,
     ) -> t.SignInOptions:
-        """List the ways to sign in
+        """List sign-in options
 
-        Besides e-mail and password.
+        Returns the options available in addition to email and password.
         """
         return self._transport.json(
             "GET",
@@ -3235,10 +3241,10 @@ class Operations:
     ) -> Pages[t.AccountResource, t.AccountResources]:
         """List sub-accounts
 
-        A sub-account is an account below yours, with its own token, applications and call records. Its calls count as yours too: together they are no more at once or a second than yours may be. Needs the scope `accounts:manage`; `Yunling-Account` names it to act in it.
+        A sub-account has its own token, applications and call records. Its calls count towards the parent account's concurrency and CPS limits. Requires the `accounts:manage` scope. To act in a sub-account, name it in `Yunling-Account`.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -3253,9 +3259,9 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.AccountWritten:
-        """Make a sub-account
+        """Create a sub-account
 
-        Its identifier is minted, and so are its secrets, which are told this once: a repeat with the same `Idempotency-Key` gives the same resource without them.
+        The ID and secrets are generated. Secrets are returned only once: a retry with the same `Idempotency-Key` returns the same resource without them.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -3276,9 +3282,9 @@ class Operations:
     ) -> None:
         """Delete a sub-account
 
-        Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
 
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
         """
         return self._transport.json(
             "DELETE",
@@ -3290,9 +3296,9 @@ class Operations:
         self,
         sub_account: str,
     ) -> t.AccountResource:
-        """Read a sub-account
+        """Get a sub-account
 
-        A sub-account is an account below yours, with its own token, applications and call records. Its calls count as yours too: together they are no more at once or a second than yours may be. Needs the scope `accounts:manage`; `Yunling-Account` names it to act in it.
+        A sub-account has its own token, applications and call records. Its calls count towards the parent account's concurrency and CPS limits. Requires the `accounts:manage` scope. To act in a sub-account, name it in `Yunling-Account`.
         """
         return self._transport.json(
             "GET",
@@ -3308,13 +3314,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.AccountWritten | t.ResourceChanges:
-        """Make or change a sub-account
+        """Create or update a sub-account
 
-        Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -3328,9 +3334,9 @@ class Operations:
         self,
         sub_account: str,
     ) -> t.AccountResource:
-        """Take a sub-account out of its file set
+        """Detach a sub-account from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -3340,9 +3346,9 @@ class Operations:
     def get_system(
         self,
     ) -> t.SystemStatus:
-        """Read the system's status
+        """Get the system status
 
-        Nodes, database, disk, calls. For the platform's operator.
+        Returns the status of nodes, database, disk and calls. For platform operators only.
         """
         return self._transport.json(
             "GET",
@@ -3361,19 +3367,19 @@ class Operations:
         limit: int | None = None,
         cursor: str | None = None,
     ) -> Pages[t.AuditEntry, t.AuditPage]:
-        """List changes as the operator
+        """List audit log entries as the operator
 
-        Who changed what in every account and in the platform itself, newest first. For the platform's
-        operator.
+        Returns the changes made in all accounts and in the platform itself, newest first. For platform
+        operators only.
 
-        :param account_sid: Only in this account.
-        :param who: Made by somebody whose name holds this.
-        :param action: What was done begins so.
-        :param object: What was changed begins so.
-        :param since: Made at this time or later (RFC 3339).
-        :param until: Made before this time (RFC 3339).
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param account_sid: Filter by account.
+        :param who: Filter by part of the actor's name.
+        :param action: Filter by action prefix.
+        :param object: Filter by object prefix.
+        :param since: Only changes at or after this time (RFC 3339).
+        :param until: Only changes before this time (RFC 3339).
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "entries",
@@ -3385,10 +3391,10 @@ class Operations:
     def rotate_account_token(
         self,
     ) -> t.RotatedToken:
-        """Rotate the account's token
+        """Rotate the account token
 
-        The old token authenticates nobody from now on; API keys stay as they are. Needs the
-        account's token: an API key would get more than it has.
+        The old token stops working immediately. API keys are unaffected. Requires the account token,
+        because an API key would gain permissions.
         """
         return self._transport.json(
             "POST",
@@ -3401,12 +3407,12 @@ class Operations:
         limit: int | None = None,
         cursor: str | None = None,
     ) -> Pages[t.TrunkResource, t.TrunkResources]:
-        """List trunks' documents
+        """List trunk documents
 
-        How a carrier is reached and what it takes. For the platform's operator.
+        A trunk's connection settings and capabilities. For platform operators only.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -3421,11 +3427,11 @@ class Operations:
         *,
         if_match: int | str | None = None,
     ) -> None:
-        """Delete a trunk's document
+        """Delete a trunk document
 
-        Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
 
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
         """
         return self._transport.json(
             "DELETE",
@@ -3437,9 +3443,9 @@ class Operations:
         self,
         trunk: str,
     ) -> t.TrunkResource:
-        """Read a trunk's document
+        """Get a trunk document
 
-        How a carrier is reached and what it takes. For the platform's operator.
+        A trunk's connection settings and capabilities. For platform operators only.
         """
         return self._transport.json(
             "GET",
@@ -3455,13 +3461,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.TrunkWritten | t.ResourceChanges:
-        """Make or change a trunk's document
+        """Create or update a trunk document
 
-        Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -3475,9 +3481,9 @@ class Operations:
         self,
         trunk: str,
     ) -> t.TrunkResource:
-        """Take a trunk's document out of its file set
+        """Detach a trunk document from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -3489,8 +3495,8 @@ class Operations:
     ) -> Pages[t.Trunk, t.TrunkList]:
         """List trunks
 
-        Every trunk with its state, load and counts, as the node that answers sees them. Needs the
-        operator's token.
+        Returns every trunk's state, load and counters, as seen by the responding node. Requires the
+        operator token.
         """
         return self._transport.pages(
             "trunks",
@@ -3502,9 +3508,10 @@ class Operations:
         self,
         name: str,
     ) -> t.Trunk:
-        """Read a trunk
+        """Get a trunk
 
-        Its state, load and counts, as the node that answers sees them. Needs the operator's token.
+        Returns the trunk's state, load and counters, as seen by the responding node. Requires the
+        operator token.
         """
         return self._transport.json(
             "GET",
@@ -3517,10 +3524,10 @@ class Operations:
     ) -> t.Trunk:
         """Drain a trunk
 
-        From now on it gets no new call on any node, within a second; calls on it go on to their end.
-        It stays so, over restarts, until it is resumed. A second time changes nothing. While every
-        trunk that a request may use is down or being drained, the request is answered `-6`. Needs the
-        operator's token.
+        Within a second, all nodes stop sending new calls to the trunk. Calls in progress continue.
+        Draining persists across restarts until the trunk is resumed. Repeating the request has no
+        effect. A call request gets `-6` if all its eligible trunks are down or draining. Requires the
+        operator token.
         """
         return self._transport.json(
             "POST",
@@ -3533,8 +3540,8 @@ class Operations:
     ) -> t.Trunk:
         """Resume a trunk
 
-        It gets calls again. Where it was not being drained, nothing changes. Needs the operator's
-        token.
+        Sends new calls to the trunk again. Has no effect unless the trunk is draining. Requires the
+        operator token.
         """
         return self._transport.json(
             "POST",
@@ -3547,12 +3554,12 @@ class Operations:
         limit: int | None = None,
         cursor: str | None = None,
     ) -> Pages[t.UserResource, t.UserResources]:
-        """List users' documents
+        """List user documents
 
-        A user as files have them, and who manages them. Users are invited, not made here, and their passwords are not shown. Needs the scope `users:manage`.
+        A user's resource document and its manager. Users are created by invitation, and passwords are never returned. Requires the `users:manage` scope.
 
-        :param limit: The most rows to give, 1 to 500.
-        :param cursor: The `nextCursor` of the page before.
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
         """
         return self._transport.pages(
             "resources",
@@ -3565,9 +3572,9 @@ class Operations:
         self,
         email: str,
     ) -> t.UserResource:
-        """Read a user's document
+        """Get a user document
 
-        A user as files have them, and who manages them. Users are invited, not made here, and their passwords are not shown. Needs the scope `users:manage`.
+        A user's resource document and its manager. Users are created by invitation, and passwords are never returned. Requires the `users:manage` scope.
         """
         return self._transport.json(
             "GET",
@@ -3583,13 +3590,13 @@ class Operations:
         if_match: int | str | None = None,
         if_none_match: Literal["*"] | None = None,
     ) -> t.UserWritten | t.ResourceChanges:
-        """Make or change a user's document
+        """Create or update a user document
 
-        Replaces the user's document, by the rules of the operation that changes a user: nobody gives more than they may do themselves, and the last owner stays one. It makes no user, and takes no password. With `plan=true` nothing is changed and the changes are told.
+        Replaces the user's document. As when updating a user, you cannot grant permissions that you lack or demote the last owner. It cannot create a user or set a password. Use `plan=true` to preview the changes without applying them.
 
-        :param plan: Only say what would be changed.
-        :param if_match: The `ETag` that is meant, or `*`: another version is refused with `conflict`.
-        :param if_none_match: `*`: only where there is none of that name, else `already_exists`.
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
         """
         return self._transport.json(
             "PUT",
@@ -3603,9 +3610,9 @@ class Operations:
         self,
         email: str,
     ) -> t.UserResource:
-        """Take a user's document out of its file set
+        """Detach a user document from its file set
 
-        From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
         """
         return self._transport.json(
             "POST",
@@ -3617,8 +3624,8 @@ class Operations:
     ) -> Pages[t.User, t.UserList]:
         """List users
 
-        All of them: an account has at most 1,000, those included who are invited. Needs the scope
-        `users:manage`.
+        Returns all users. An account can have at most 1,000, including invited users. Requires the
+        `users:manage` scope.
         """
         return self._transport.pages(
             "users",
@@ -3630,10 +3637,10 @@ class Operations:
         self,
         email: str,
     ) -> None:
-        """Remove a user
+        """Delete a user
 
-        Their sessions end at once. Whom a resource document names cannot be removed here, but disabled.
-        Needs the scope `users:manage`.
+        The user's sessions end immediately. A user defined in a resource document can be disabled here,
+        but not deleted. Requires the `users:manage` scope.
         """
         return self._transport.json(
             "DELETE",
@@ -3645,10 +3652,10 @@ class Operations:
         email: str,
         body: t.UserChange,
     ) -> None:
-        """Change a user
+        """Update a user
 
-        It counts at once, in sessions that are open too. Nobody gives more than they may do themselves,
-        and the last owner stays one. Needs the scope `users:manage`.
+        Changes apply immediately, including to open sessions. You cannot grant permissions that you
+        lack, or demote the last owner. Requires the `users:manage` scope.
         """
         return self._transport.json(
             "PATCH",
@@ -3662,11 +3669,11 @@ class Operations:
         *,
         idempotency_key: str | None = None,
     ) -> t.PasswordReset:
-        """Make a link to set another password
+        """Create a password reset link
 
-        For who has forgotten it. It holds for a day and is good once. Where the platform sends mail it goes
-        to the user, in Chinese or as `Accept-Language` says; else hand it to them. Needs the scope
-        `users:manage`.
+        The link is valid for one day and one use. If email is configured, the link is also emailed in
+        the `Accept-Language` language (Chinese by default). Otherwise, give it to the user yourself.
+        Requires the `users:manage` scope.
 
         :param idempotency_key: Repeated with the same key, even by another process, it
             creates nothing twice. One is made up where none is given.
@@ -3682,10 +3689,10 @@ class Operations:
         self,
         email: str,
     ) -> None:
-        """Remove a user's second factor
+        """Reset a user's two-factor authentication
 
-        For who has lost it. They sign in with the password alone until they set another. Needs the scope
-        `users:manage`.
+        Use this when a user has lost their authenticator. They sign in with only their password until
+        they set it up again. Requires the `users:manage` scope.
         """
         return self._transport.json(
             "DELETE",
@@ -3701,7 +3708,7 @@ class Operations:
     ) -> Pages[t.Voicemail, t.VoicemailPage]:
         """List voicemail
 
-        Newest first. Needs the scope `recordings:read`.
+        Returns voicemail messages, newest first. Requires the `recordings:read` scope.
 
         :param unheard: Only unheard messages.
         :param limit: The page size, 1 to 500.
@@ -3720,7 +3727,7 @@ class Operations:
     ) -> None:
         """Delete a voicemail
 
-        Also deletes its audio. Needs the scope `settings:write`.
+        Also deletes its audio. Requires the `settings:write` scope.
         """
         return self._transport.json(
             "DELETE",
@@ -3734,7 +3741,7 @@ class Operations:
     ) -> t.Voicemail:
         """Mark a voicemail as heard or unheard
 
-        The mark is shared by the account's users. Needs the scope `recordings:read`.
+        The mark is shared by the account's users. Requires the `recordings:read` scope.
         """
         return self._transport.json(
             "PUT",
@@ -3747,7 +3754,7 @@ class Operations:
     ) -> t.Wallboard:
         """Get the wallboard
 
-        The live state of every queue and agent. Scope `calls:read`.
+        Returns the live state of every queue and agent. Requires the `calls:read` scope.
         """
         return self._transport.json(
             "GET",

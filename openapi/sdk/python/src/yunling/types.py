@@ -14,15 +14,15 @@ else:
 
 
 class Acceptance(TypedDict):
-    """What whoever holds a link chooses."""
+    """The details submitted by a link's recipient."""
     code: NotRequired[str]
-    """The code of their second factor, where they have one already."""
+    """The two-factor code, if the user has two-factor authentication."""
     name: NotRequired[str]
-    """How they are called."""
+    """The user's display name."""
     password: str
-    """Their password from now on, 8 to 256 characters."""
+    """The new password, 8 to 256 characters."""
     token: str
-    """What stands behind `#token=`."""
+    """The value after `#token=` in the link."""
 
 
 class AcceptedQueueCall(TypedDict):
@@ -32,23 +32,23 @@ class AcceptedQueueCall(TypedDict):
 
 
 class AccountDocument(TypedDict):
-    """A tenant. Only `sid` must be given; a token is minted where none is."""
+    """A tenant. Only `sid` is required. A token is generated if none is given."""
     cdr_keep_days: NotRequired[int]
-    """How long its call records are kept, days, and what tells of their conversations; absent: for ever. Recordings have a time of their own."""
+    """Retention of call records and conversation data, in days. Default: unlimited. Recordings have their own retention period."""
     limits: NotRequired[LimitsDocument]
-    """Its limits; absent: none of its own."""
+    """The account's limits. Default: no account-level limits."""
     name: NotRequired[str]
-    """For people."""
+    """A display name."""
     parent: NotRequired[str]
-    """The account of which it is a sub-account: that one's owners act in it too."""
+    """The parent account, whose owners can also act in this sub-account."""
     sid: str
-    """Its AccountSid."""
+    """The AccountSid."""
     status: NotRequired[Literal["active", "suspended"]]
-    """Whether it may do anything; absent: active."""
+    """The account status. Default: active."""
     token: NotRequired[Union[str, dict[str, Any]]]
-    """Its first AccountToken; stored hashed. A later change here does nothing."""
+    """The initial AccountToken, stored hashed. Later changes to this field are ignored."""
     zone: NotRequired[str]
-    """The zone of its stamps; absent: the node's."""
+    """The time zone of the account's timestamps. Default: the node's."""
 
 
 class AccountName(TypedDict):
@@ -60,58 +60,58 @@ class AccountName(TypedDict):
 class AccountResource(TypedDict):
     document: AccountDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class AccountResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[AccountResource]
 
 
 class AccountWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: AccountResource
 
 
 class AddCall(TypedDict):
-    """Calls a third party into a conversation of two."""
+    """Adds a third party to a two-party conversation."""
     callee: Union[str, float]
     """The third party's number."""
     calleeCli: NotRequired[Union[str, float]]
-    """The line number that it sees."""
+    """The caller ID shown to the third party."""
     calleeCliPool: NotRequired[Union[str, float]]
     """Addition: the name of a caller-ID pool, instead of `calleeCli`."""
     calleeVoice: NotRequired[Union[str, float]]
-    """What the third party alone hears after it has answered."""
+    """The audio played only to the third party after answering."""
     callerVoice: NotRequired[Union[str, float]]
-    """What the caller alone hears meanwhile."""
+    """The audio played only to the caller during `calleeVoice`."""
     failVoice: NotRequired[Union[str, float]]
     """As in click2call."""
     greetVoice: NotRequired[Union[str, float]]
-    """What the caller hears before the third party is called."""
+    """The audio played to the caller before the third party is dialled."""
     record: NotRequired[Union[Literal["0", "1", "2", "true", "false"], int, bool]]
-    """Whether a recording is started where none runs."""
+    """Whether to start recording, if the call is not already being recorded."""
     ringbackMode: NotRequired[Union[Literal["0", "1"], int]]
     """As in click2call."""
     ringbackVoice: NotRequired[Union[str, float]]
     """As in click2call."""
     timeout: NotRequired[Union[str, int]]
-    """How long the third party may ring, seconds, at most 600; absent or 0: 120."""
+    """The third party's ring timeout in seconds, at most 600. Omit it or send 0 for 120."""
 
 
 class AddedDoNotCall(TypedDict):
-    """That a number is on the list."""
+    """The result of adding a number."""
     added: bool
-    """False where it was there before."""
+    """False if the number was already listed."""
 
 
 class AgentAction(TypedDict):
@@ -154,35 +154,35 @@ class AgentActionResult(TypedDict):
 
 
 class AgentDocument(TypedDict):
-    """Somebody who talks to callers."""
+    """A contact centre agent."""
     applications: NotRequired[list[str]]
-    """The applications that he works for; absent: all of the account's."""
+    """The applications that the agent works for. Default: all."""
     auto_answer: NotRequired[bool]
-    """Whether his telephone answers by itself, after a tone; absent: it rings."""
+    """Whether the phone answers automatically after a tone. Default: false."""
     caller_id: NotRequired[str]
-    """The caller ID that callees see when he calls; absent: the application's first."""
+    """The caller ID for the agent's outbound calls. Default: the application's first."""
     caller_id_pool: NotRequired[str]
     """A pool to choose the caller ID from. Takes precedence over `caller_id`."""
     name: NotRequired[str]
-    """For people."""
+    """A display name."""
     number: str
-    """`agentNo`: by which colleagues reach him, and he signs in."""
+    """The agent number (`agentNo`), used for sign-in and internal calls."""
     password: NotRequired[Union[str, dict[str, Any]]]
-    """What he signs in with at the telephone bar (`pwd`); stored hashed."""
+    """The phone bar password (`pwd`), stored hashed."""
     phone: NotRequired[Literal["browser", "sip", "pstn"]]
-    """Where his calls ring where he does not say at the sign-in; absent: in the browser."""
+    """The phone to use if none is chosen at sign-in. Default: the browser."""
     pstn_number: NotRequired[str]
-    """His plain telephone, mobile or landline. Calls to it cost what any call does."""
+    """The agent's PSTN phone, mobile or landline. Calls to it are ordinary chargeable calls."""
     queues: NotRequired[dict[str, int]]
-    """The queues whose calls he takes, each with the round in which he is asked: the second only where nobody of the first is free."""
+    """The agent's queues, each with a tier. A higher tier is offered calls only when no agent in a lower tier is free."""
     reached_off_duty: NotRequired[bool]
-    """Whether he is reached on his plain telephone while he is signed off; absent: no."""
+    """Whether calls go to the agent's PSTN phone while the agent is signed off. Default: false."""
     sip_password: NotRequired[Union[str, dict[str, Any]]]
-    """The password of his SIP telephone, which registers as `number@account`; stored sealed. Absent: he has none."""
+    """The password of the agent's SIP phone, which registers as `number@account`. Stored encrypted. Omit it if the agent has no SIP phone."""
     skills: NotRequired[dict[str, int]]
-    """What he knows, each with how well: 1 hardly, 10 best."""
+    """The agent's skills, each with a level from 1 (lowest) to 10 (highest)."""
     user: NotRequired[str]
-    """The console's user who is this agent, and needs no other password."""
+    """The console user linked to this agent. That user needs no agent password."""
 
 
 class AgentHistory(TypedDict):
@@ -214,19 +214,19 @@ class AgentReport(TypedDict):
 class AgentResource(TypedDict):
     document: AgentDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class AgentResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[AgentResource]
 
 
@@ -288,24 +288,24 @@ class AgentToken(TypedDict):
 
 class AgentWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: AgentResource
 
 
 class AnnouncementDocument(TypedDict):
-    """Something that waiting callers are told. `{position}` is their place, `{wait_min}` how long it will take by what it took lately."""
+    """An announcement for waiting callers. `{position}` is their position, and `{wait_min}` is the wait in minutes, estimated from recent calls."""
     after_s: NotRequired[int]
-    """For the first time after so many seconds; absent: 30."""
+    """Seconds before the first announcement. Default: 30."""
     every_s: NotRequired[int]
-    """Again after so many seconds each; absent: once."""
+    """The repeat interval, in seconds. Default: play once."""
     say: list[SayDocument]
-    """What is said."""
+    """The message to play."""
 
 
 class ApiKey(TypedDict):
-    """A key, without its secret."""
+    """An API key, without its secret."""
     allowedAddresses: NotRequired[list[str]]
-    """The only addresses that it may be used from; absent: from everywhere."""
+    """The allowed IP addresses. Absent if any address is allowed."""
     createdAt: str
     id: str
     label: str
@@ -316,221 +316,219 @@ class ApiKey(TypedDict):
 class ApiKeyList(TypedDict):
     """A page of the account's keys."""
     apiKeys: list[ApiKey]
-    """Newest first, revoked ones too."""
+    """Newest first, including revoked keys."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
 
 
 class ApplicationDocument(TypedDict):
-    """One application of an account. Only `sid` must be given; a webhook secret is minted where none is."""
+    """An application. Only `sid` is required. A signing secret is generated if none is given."""
     agent_url: NotRequired[str]
     """Receives agents' status and call events. Default: none are sent."""
     answerime: NotRequired[bool]
-    """Whether result callbacks carry the sample's misprinted `answerime` too; absent: no."""
+    """Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false."""
     cdr_url: NotRequired[str]
-    """Where call records of click-to-call go by default."""
+    """The default CDR callback URL for click-to-call."""
     destinations: NotRequired[list[Literal["mobile", "landline", "toll_free400", "toll_free800", "short", "foreign"]]]
-    """Classes of numbers that it may call; absent: mobiles and landlines."""
+    """Allowed destination classes. Default: mobiles and landlines."""
     inbound_url: NotRequired[str]
-    """Asked where to send a call to an inbound number that has no `to`."""
+    """The URL that routes calls to inbound numbers without a `to`."""
     name: NotRequired[str]
-    """For people."""
+    """A display name."""
     notice_url: NotRequired[str]
-    """Where result callbacks of notices and captchas go; absent: there are none."""
+    """The result callback URL for notifications and verification codes. Default: no callbacks."""
     origins: NotRequired[list[str]]
-    """Origins of the web pages that may dial with browser tokens; absent: none."""
+    """Web origins allowed to dial with browser tokens. Default: none."""
     record_agent_calls: NotRequired[bool]
     """Whether to record forwarded calls and agent calls outside queues. Default: true."""
     recording_keep_days: NotRequired[int]
-    """How long recordings are kept, days; absent: as the node says."""
+    """Recording retention, in days. Default: the node's setting."""
     recording_link_s: NotRequired[int]
-    """How long a recording's link holds, seconds; absent: as the node says."""
+    """The lifetime of a recording link, in seconds. Default: the node's setting."""
     recording_url: NotRequired[str]
-    """Where it is told that a recording can be had; absent: there are no such callbacks."""
+    """The callback URL notified when a recording is ready. Default: no callbacks."""
     semantic_status: NotRequired[bool]
-    """Whether failures get their own HTTP status instead of 200; absent: 200 always, as published."""
+    """Whether errors use their own HTTP status. Default: false, so the status is always 200, as published."""
     sid: str
-    """Its appid."""
+    """The appid."""
     status_url: NotRequired[str]
-    """Where status callbacks of click-to-call go by default."""
+    """The default status callback URL for click-to-call."""
     webhook_secret: NotRequired[Union[str, dict[str, Any]]]
-    """What its callbacks are first signed with (Standard Webhooks); stored sealed. A later change here does nothing: secrets are rotated, with two active meanwhile."""
+    """The initial callback signing secret (Standard Webhooks), stored encrypted. Later changes to this field are ignored: rotate the secret instead, which keeps two active."""
 
 
 class ApplicationResource(TypedDict):
     document: ApplicationDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class ApplicationResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[ApplicationResource]
 
 
 class ApplicationWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: ApplicationResource
 
 
 class ApplyAnswer(TypedDict):
-    """What was done, or with `plan` would be."""
+    """The changes made or, with `plan`, the changes that would be made."""
     conflicts: bool
-    """Whether fields were changed on both sides and stay as they are stored."""
+    """Whether any field changed on both sides. Such fields keep their stored value."""
     minted: NotRequired[list[MintedSecret]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     plan: Any
-    """The same as data: a step a resource."""
+    """The plan as data, with one step per resource."""
     text: str
-    """For people."""
+    """The plan as readable text."""
 
 
 class ApplyOptions(TypedDict):
-    """How to apply."""
+    """Options for applying documents."""
     force: NotRequired[bool]
-    """Where both sides changed a field, take the file's."""
+    """Resolves conflicts in favour of the file."""
     prune: NotRequired[bool]
-    """Delete what a file set applied earlier and does not name any more. Refused for a file whose
-    `set_given` is not true: nobody chose its set.
+    """Deletes resources that the file set applied earlier and no longer contains. Rejected unless the
+    file's `set_given` is true, meaning that its set was chosen explicitly.
     """
 
 
 class ApplyRequest(TypedDict):
-    """Documents to be applied."""
+    """The documents to apply."""
     files: list[Any]
-    """Documents as `yunling apply` reads and packs them: `{set, set_given, resources: [{kind, account, key, doc,
-    secrets, blob, origin}]}`, secrets in the clear.
+    """Documents as packed by `yunling apply`: `{set, set_given, resources: [{kind, account, key, doc,
+    secrets, blob, origin}]}`. Secrets are in plain text.
     """
     options: NotRequired[ApplyOptions]
 
 
 class AskStepDocument(TypedDict):
-    """Asks the customer's own program: a signed POST of what is known of the call. It answers `{"next": "step", "keep": {"name": "text"}}`."""
+    """Sends the call's variables to your backend in a signed POST. The expected response is `{"next": "step", "keep": {"name": "text"}}`."""
     next: list[str]
-    """The steps that it may name; the first is taken where it names none."""
+    """The steps that the response may choose. The first is the default."""
     otherwise: str
-    """The step where it does not answer, or names another."""
+    """The next step if there is no response, or it names an unlisted step."""
     url: str
-    """Where."""
+    """The request URL."""
     wait_s: NotRequired[int]
-    """How long the answer is waited for, seconds; absent: 5."""
+    """The response timeout, in seconds. Default: 5."""
 
 
 class AuditEntry(TypedDict):
-    """A change."""
+    """An audit log entry."""
     accountSid: NotRequired[str]
-    """The account whose object was changed; absent in an account's own log, and for the platform's own
+    """The account that owns the changed object. Absent in an account's own log and for platform
     objects.
     """
     action: str
-    """What was done, such as `api_key.mint` or `resource.update`."""
+    """The action, such as `api_key.mint` or `resource.update`."""
     at: str
     detail: Any
-    """The change itself, without secrets."""
+    """Details of the change, without secrets."""
     id: str
     object: str
-    """To what, such as `application/demo`."""
+    """The changed object, such as `application/demo`."""
     who: str
-    """Who: a credential, a user, a set of files."""
+    """The actor: a credential, user or file set."""
 
 
 class AuditPage(TypedDict):
-    """A page of changes."""
+    """A page of audit log entries."""
     entries: list[AuditEntry]
     """Newest first."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
 
 
 class Batch(TypedDict):
-    """A notice to many numbers."""
+    """A batch voice notification."""
     application: str
     """The appid."""
     closedUntil: NotRequired[str]
-    """While it stands still outside of the hours in which batches may call: when it goes on by itself."""
+    """When the batch resumes automatically, if it is waiting for the allowed calling hours."""
     counts: BatchCounts
     createdAt: str
     duplicates: int
-    """Entries that were dropped because they named a number again."""
+    """The number of duplicate entries dropped."""
     estimatedEndAt: NotRequired[str]
-    """When it is likely to be over at this rate; absent where nothing goes on."""
+    """The estimated end time at the current rate. Absent if the batch is not progressing."""
     finishedAt: NotRequired[str]
-    """When its last number had its result."""
+    """When the last number got its result."""
     ratePerS: float
-    """Results a second over the last minute."""
+    """Results per second over the last minute."""
     requestId: str
-    """The `requestid` of its answer."""
+    """The `requestid` returned when the request was accepted."""
     state: str
-    """`running`, `paused`, `cancelled` or `finished`. A cancelled one is over when `finishedAt` is
-    there.
+    """`running`, `paused`, `cancelled` or `finished`. A cancelled batch has ended once `finishedAt` is
+    set.
     """
     total: int
-    """Its numbers, each counted once. The counts below add up to it."""
+    """The count of distinct numbers, which is the sum of the counts by outcome."""
 
 
 class BatchCounts(TypedDict):
-    """A batch's numbers by what became of them."""
+    """A batch's numbers by outcome."""
     answered: int
-    """Somebody answered."""
+    """Answered."""
     cancelled: int
-    """The batch was cancelled before their turn."""
+    """Cancelled before dialling."""
     failed: int
-    """They were dialled in vain."""
+    """Dialled but failed."""
     inProgress: int
-    """Their calls are under way."""
+    """Calls in progress."""
     invalid: int
-    """No numbers that can be called."""
+    """Invalid numbers."""
     refused: int
-    """A rule or a limit let no call through."""
+    """Blocked by a rule or limit."""
     unanswered: int
-    """It rang, and nobody answered."""
+    """Rang without an answer."""
     waiting: int
-    """They wait for their turn or for a line."""
+    """Waiting for their turn or for a line."""
 
 
-# A voice notice to many numbers. Every scalar may be written as a string or a number; unknown fields
-# are passed over.
+# A voice notification to many numbers. Scalar values can be strings or numbers. Unknown fields are
+# ignored.
 BatchNoticeRequest = TypedDict(
     "BatchNoticeRequest",
     {
-        # The application's number.
+        # The application ID.
         "appid": 'Union[str, float]',
-        # Addition: where the result callbacks go, instead of the application's address.
+        # Addition: the result callback URL. Overrides the application's.
         "cdrUrl": 'NotRequired[Union[str, float]]',
-        # What is said, in order.
+        # The items to play, in order.
         "contents": 'list[NoticeContent]',
-        # The key by which the listener confirms. Wins over `repeatkey`.
+        # The confirmation key. Takes precedence over `repeatkey`.
         "finishkey": 'NotRequired[Union[str, int]]',
-        # A file of the application's media library that is played after `finishkey`.
+        # An audio file from the application's media library, played after `finishkey`.
         "finishvoice": 'NotRequired[Union[str, float]]',
-        # The line number that the callees see. Absent: the account's first one that the application
-        # may show.
+        # The caller ID. Default: the application's first allowed caller ID.
         "from": 'NotRequired[Union[str, float]]',
         # Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
         "fromPool": 'NotRequired[Union[str, float]]',
-        # Addition: the language of contents that name none.
+        # Addition: the default language of the contents.
         "lang": 'NotRequired[Lang]',
-        # The key by which the listener hears it again; 10 plays in all at most.
+        # The replay key. The message plays at most 10 times in total.
         "repeatkey": 'NotRequired[Union[str, int]]',
-        # Addition: as `cdrUrl`, for status callbacks.
+        # Addition: the status callback URL. Overrides the application's.
         "statusUrl": 'NotRequired[Union[str, float]]',
-        # How often the contents are played unasked.
+        # The play count, excluding replays that the listener requests.
         "times": 'NotRequired[Union[Literal["1", "2", "3"], int]]',
-        # The numbers to call, at most 100,000, separated by commas (ASCII or full-width), `、`, semicolons
-        # or line ends; each as `to` of a voice notice.
-        # Spaces around them are passed over, duplicates are dropped. An entry that is no number gets a
-        # result callback of its own.
+        # Up to 100,000 numbers, separated by commas (ASCII or full-width), `、`, semicolons or line
+        # breaks. Each has the format of a single notification's `to`. Surrounding spaces and duplicates
+        # are ignored. An invalid entry gets its own result callback.
         "to": 'Union[str, float]',
-        # Your own text, at most 4 KiB of UTF-8; comes back in every result callback.
+        # Your own data, returned in every result callback. At most 4 KiB of UTF-8.
         "userdata": 'NotRequired[Union[str, float]]',
     },
 )
@@ -541,26 +539,26 @@ class BatchPage(TypedDict):
     batches: list[Batch]
     """Newest first."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
 
 
 class Bilingual(TypedDict):
-    """The same in Chinese and English."""
+    """A text in Chinese and English."""
     en: str
     zh: str
 
 
 class BrowserToken(TypedDict):
-    """A fresh token."""
+    """A new token."""
     expiresAt: str
-    """Until when it holds."""
+    """The expiry time."""
     subject: str
-    """Whom it is for."""
+    """The token's subject."""
     token: str
     """For `Authorization: Bearer`."""
 
 
-# One call: a leg of a conversation.
+# A call: one leg of a conversation.
 Call = TypedDict(
     "Call",
     {
@@ -573,41 +571,41 @@ Call = TypedDict(
         # `completed`, `no-answer`, `time-out` or `failed`.
         "cause": 'NotRequired[str]',
         "conversationId": 'str',
-        # Seconds from the answer to the end.
+        # Talk time in seconds, from answer to hang-up.
         "durationS": 'NotRequired[int]',
         "endedAt": 'NotRequired[str]',
-        # Whose fault it was: `nobody`, `callee`, `trunk`, `platform`, …
+        # The party responsible for a failure: `nobody`, `callee`, `trunk`, `platform`, …
         "fault": 'NotRequired[str]',
-        # What was measured of its media.
+        # Media statistics.
         "figures": 'NotRequired[Any]',
-        # The line number shown, in E.164 where such a form exists.
+        # The caller ID, in E.164 if possible.
         "from": 'NotRequired[str]',
-        # The confirming key.
+        # The confirmation key that was pressed.
         "inputKey": 'NotRequired[str]',
-        # The Q.850 cause, where the network gave one.
+        # The Q.850 cause, if the network sent one.
         "q850": 'NotRequired[int]',
         # The queue that the call came through.
         "queue": 'NotRequired[str]',
-        # 1 not answered in time, 2 any other failure.
+        # 1 for a ring timeout, 2 for any other failure.
         "reason": 'NotRequired[int]',
         "requestId": 'str',
-        # 0 if and only if the callee answered.
+        # 0 if the callee answered, otherwise 1.
         "result": 'NotRequired[int]',
-        # The first 180 or 183.
+        # The time of the first 180 or 183 response.
         "ringAt": 'NotRequired[str]',
         # In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
         # (only rung or consulted) or `supervisor`.
         "role": 'NotRequired[str]',
-        # The rule of the gate that decided.
+        # The outbound policy rule that decided the call.
         "rule": 'NotRequired[str]',
         # The final SIP status.
         "sipCode": 'NotRequired[int]',
         "startedAt": 'NotRequired[str]',
         # `queued`, `dialing`, `ringing`, `answered` or `ended`.
         "state": 'str',
-        # In E.164 where such a form exists.
+        # The called number, in E.164 if possible.
         "to": 'str',
-        # The line that it was last dialled on.
+        # The last trunk used.
         "trunk": 'NotRequired[str]',
     },
 )
@@ -618,42 +616,42 @@ class CallAnswer(TypedDict):
     call: NotRequired[CallRecord]
     """The call."""
     callid: NotRequired[str]
-    """The call's identifier; present when a call was accepted."""
+    """The call ID. Present if a call was accepted."""
     errorCode: NotRequired[str]
-    """Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-    catalogue is at /docs/errors.
+    """Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+    /docs/errors.
     """
     errorDetail: NotRequired[str]
-    """Addition: what exactly is wrong, where, and what was expected."""
+    """Addition: what was wrong, where, and what was expected."""
     requestid: NotRequired[str]
-    """The request's identifier."""
+    """The request ID."""
     statusCode: str
-    """`0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-    refused inside the platform; `-6` every line that may be used is down.
+    """`0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+    invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
     """
     statusmsg: str
-    """`succ`, or what is wrong in a few words."""
+    """`succ`, or a short error message."""
 
 
 class CallBackDocument(TypedDict):
-    """An offer to call back: the caller keeps his place and may hang up."""
+    """A call-back offer. The caller can hang up and keep their position."""
     after_s: int
-    """After how long it is made, seconds."""
+    """Seconds of waiting before the offer."""
     key: str
-    """The key that takes it: `0` to `9`, `*` or `#`."""
+    """The key that accepts the offer: `0` to `9`, `*` or `#`."""
     say: list[SayDocument]
-    """The offer; it names the key."""
+    """The offer message. It should name the key."""
 
 
 class CallCounts(TypedDict):
-    """Calls by what they came to."""
+    """Calls by outcome."""
     all: int
-    """All that were dialled and are over."""
+    """All dialled calls that have ended."""
     answered: int
     """Answered and not confirmed."""
     busy: int
     confirmed: int
-    """Answered and confirmed by the key."""
+    """Answered and confirmed by key."""
     declined: int
     failed: int
     noAnswer: int
@@ -661,9 +659,9 @@ class CallCounts(TypedDict):
 
 
 class CallDay(TypedDict):
-    """The calls of the day so far, in the account's zone."""
+    """Today's calls, in the account's time zone."""
     answerRate: NotRequired[float]
-    """0 to 1; absent without calls."""
+    """The answer rate, 0 to 1. Absent if there were no calls."""
     answered: int
     calls: int
     talkS: int
@@ -673,22 +671,23 @@ class CallDay(TypedDict):
 CallDetailLeg = TypedDict(
     "CallDetailLeg",
     {
-        # The number of the agent whose telephone was called.
+        # The number of the agent whose phone was called.
         "agentNo": 'str',
         "answerTime": 'str',
-        # From `0`; of a click `0` is the caller and `1` the callee.
+        # The leg's position, from `0`. In click-to-call, `0` is the caller and `1` the callee.
         "callSeq": 'str',
         "callSid": 'str',
         # `completed`, `no-answer`, `time-out` or `failed`.
         "cause": 'str',
-        # Seconds from the answer to the end.
+        # Talk time in seconds, from answer to hang-up.
         "duration": 'str',
-        # The line number shown.
+        # The caller ID.
         "from": 'str',
         "hangupReason": 'str',
         # `1` if the call was answered but no media arrived from this party; otherwise left out.
         "noMedia": 'NotRequired[str]',
-        # The queue that it came through; notices, captchas and clicks come through none.
+        # The queue that the call came through. Notifications, verification codes and click-to-call have
+        # none.
         "queue": 'str',
         "ringTime": 'str',
         # The final SIP status.
@@ -701,45 +700,45 @@ CallDetailLeg = TypedDict(
 
 
 class CallDetailRecord(TypedDict):
-    """A call detail record: the very object that is pushed when a click-to-call conversation ends, for
-    every kind of call. Every value is a string, an absent one is `""`; stamps have 14 digits in the
-    account's zone.
+    """A call detail record (CDR). All call types use the format of the click-to-call CDR callback. Every
+    value is a string, and a missing value is `""`. Timestamps have 14 digits, in the account's time
+    zone.
     """
     accountSid: str
     appSid: str
     byeType: str
-    """How a click-to-call conversation ended, `0` to `5`."""
+    """The click-to-call hang-up reason, `0` to `5`."""
     callType: str
     """`notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`."""
     cdrs: list[CallDetailLeg]
-    """Its legs, newest first."""
+    """The legs, newest first."""
     conversationSid: str
     endedBy: str
     """Who or what ended a click-to-call conversation."""
     hangupReason: str
     inputKey: str
-    """The confirming key."""
+    """The confirmation key that was pressed."""
     reason: str
-    """Of a notice or captcha: `1` not answered in time, `2` any other failure."""
+    """For a notification or verification code: `1` for a ring timeout, `2` for any other failure."""
     recordingDuration: str
-    """Seconds."""
+    """The recording's duration, in seconds."""
     recordingUrl: str
-    """Needs the scope `recordings:read`; expires."""
+    """An expiring link. Requires the `recordings:read` scope."""
     requestId: str
     result: str
-    """`0` if and only if the callee answered, else `1`."""
+    """`0` if the callee answered, otherwise `1`."""
     userData: str
 
 
 class CallHour(TypedDict):
-    """The calls that began in one hour."""
+    """The calls that started in one hour."""
     answered: int
     at: str
-    """When it began."""
+    """The start of the hour."""
     calls: int
-    """Call records: of a click-to-call conversation one for each leg."""
+    """The number of call records. Each click-to-call leg counts as one."""
     talkS: int
-    """From answers to ends, seconds."""
+    """Total talk time, in seconds."""
 
 
 class CallPage(TypedDict):
@@ -747,10 +746,10 @@ class CallPage(TypedDict):
     calls: list[Call]
     """Newest first."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
 
 
-# A call, waiting, under way or over.
+# A queued, active or ended call.
 CallRecord = TypedDict(
     "CallRecord",
     {
@@ -760,23 +759,24 @@ CallRecord = TypedDict(
         "callCause": 'str',
         "callid": 'str',
         "conversationid": 'str',
-        # Seconds from the answer to the end; `0` unanswered.
+        # Talk time in seconds, from answer to hang-up. `0` if unanswered.
         "duration": 'str',
         "endtime": 'str',
-        # The line number shown.
+        # The caller ID.
         "from": 'str',
-        # The confirming key.
+        # The confirmation key that was pressed.
         "inputkey": 'str',
-        # `1` not answered in time, `2` any other failure; `""` when answered.
+        # `1` for a ring timeout, `2` for any other failure, `""` if answered.
         "reason": 'str',
         "requestid": 'str',
-        # `0` if and only if the callee answered, else `1`.
+        # `0` if the callee answered, otherwise `1`.
         "result": 'str',
         "ringtime": 'str',
         # The final SIP status.
         "sipCode": 'str',
         "starttime": 'str',
-        # `queued`, `dialing`, `ringing`, `answered` or `ended`. What follows is known once it is `ended`.
+        # `queued`, `dialing`, `ringing`, `answered` or `ended`. The result fields are set once the call
+        # has ended.
         "state": 'str',
         "to": 'str',
     },
@@ -784,143 +784,143 @@ CallRecord = TypedDict(
 
 
 class CallbackAttempt(TypedDict):
-    """One attempt at a delivery."""
+    """A delivery attempt."""
     answerHead: NotRequired[str]
-    """The first bytes of the answer."""
+    """The first bytes of the response."""
     at: str
     error: NotRequired[str]
-    """Why it failed."""
+    """The failure reason."""
     latencyMs: int
     status: NotRequired[int]
-    """The receiver's HTTP status; absent where it did not answer."""
+    """The receiver's HTTP status. Absent if there was no response."""
 
 
 class CallbackDelivery(TypedDict):
-    """A callback on its way, or delivered."""
+    """A callback and its delivery status."""
     application: str
     """The appid."""
     attempts: NotRequired[list[CallbackAttempt]]
-    """Every attempt, oldest first; not in lists."""
+    """All attempts, oldest first. Omitted in lists."""
     body: str
-    """The text that is signed and sent."""
+    """The signed request body."""
     conversationId: NotRequired[str]
     createdAt: str
     deliveredAt: NotRequired[str]
     id: str
-    """The `webhook-id`, the same for every repeat."""
+    """The `webhook-id`, which is the same for every attempt."""
     kind: str
-    """What it tells."""
+    """The callback type."""
     nextAt: NotRequired[str]
-    """When it is tried next; only while pending."""
+    """The time of the next attempt. Present only while pending."""
     seq: int
-    """Its place among the conversation's callbacks."""
+    """The position among the conversation's callbacks."""
     state: DeliveryState
     tries: int
-    """How often it was tried since it was caused or last sent again."""
+    """The number of attempts since it was created or last resent."""
     url: str
 
 
 class CallbackHealth(TypedDict):
-    """How callbacks get through; empty for whoever may not read callbacks."""
+    """Callback delivery health. Empty if the credential cannot read callbacks."""
     failing: list[FailingReceiver]
     """Up to 20 URLs, from the newest 10,000 failing callbacks."""
     pending: NotRequired[int]
-    """On their way; counted up to 100,000."""
+    """Pending callbacks, counted up to 100,000."""
 
 
 class CallerIdDocument(TypedDict):
-    """A line number that an account may show."""
+    """A caller ID that an account can use."""
     applications: NotRequired[list[str]]
-    """The applications that may show it; absent: all of the account's."""
+    """The applications allowed to use it. Default: all."""
     number: str
-    """The number (docs/spec/RESOLUTIONS.md, "Numbers")."""
+    """The phone number (see "Numbers" in docs/spec/RESOLUTIONS.md)."""
     position: NotRequired[int]
-    """Its place among the account's lines, from 0: the first that an application may show is its default `from`. Absent: the last, and in an account's own file its place there."""
+    """Its priority among the account's caller IDs, from 0. An application's first allowed caller ID is its default `from`. Default: last, or its position in the account's own file."""
     trunks: NotRequired[list[str]]
-    """The trunks that carry it, in order: failover follows it."""
+    """The trunks that carry this caller ID, in failover order."""
 
 
 class CallerIdPoolDocument(TypedDict):
-    """Caller IDs that are shown by one rule. Campaigns name a pool in place of a list."""
+    """A group of caller IDs with a selection rule. Campaigns can use a pool instead of a list."""
     local_presence: NotRequired[bool]
-    """Whether a callee sees one of the own area, where there is one; absent: no."""
+    """Whether to prefer a caller ID from the callee's area. Default: false."""
     name: str
-    """Its name."""
+    """The name."""
     numbers: list[str]
-    """Caller IDs of the account, in order."""
+    """The account's caller IDs in this pool, in order."""
     rest: NotRequired[RestDocument]
-    """When one is left alone for a while, for hardly anybody answers it; absent: never."""
+    """When to suspend a caller ID with a low answer rate. Default: never."""
     rotate: NotRequired[bool]
-    """Whether they go in turns, so that each is shown equally often; absent: the first that may be."""
+    """Whether to use the caller IDs in turn. Default: false, which uses the first eligible one."""
     sticky: NotRequired[bool]
-    """Whether a callee sees the one that called last time; absent: no."""
+    """Whether to reuse the caller ID that last called the callee. Default: false."""
     title: NotRequired[str]
-    """For people."""
+    """A display name."""
 
 
 class CallerIdPoolResource(TypedDict):
     document: CallerIdPoolDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class CallerIdPoolResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[CallerIdPoolResource]
 
 
 class CallerIdPoolWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: CallerIdPoolResource
 
 
 class CallerIdResource(TypedDict):
     document: CallerIdDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class CallerIdResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[CallerIdResource]
 
 
 class CallerIdRest(TypedDict):
-    """A caller ID rests when fewer than `belowPercent` of its last `overCalls` calls were answered."""
+    """Suspends a caller ID when fewer than `belowPercent` of its last `overCalls` calls were answered."""
     belowPercent: int
     overCalls: int
     restMin: int
-    """So long, minutes."""
+    """The suspension time, in minutes."""
 
 
 class CallerIdWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: CallerIdResource
 
 
-# Hours of some days of the week.
+# A time range on given days of the week.
 CallingWindow = TypedDict(
     "CallingWindow",
     {
-        # `mon` to `sun`; empty: every day.
+        # `mon` to `sun`. Empty means every day.
         "days": 'NotRequired[list[str]]',
         # `HH:MM`
         "from": 'str',
@@ -933,31 +933,31 @@ CallingWindow = TypedDict(
 class CallsAnswer(TypedDict):
     """A page of calls."""
     callid: NotRequired[str]
-    """The call's identifier; present when a call was accepted."""
+    """The call ID. Present if a call was accepted."""
     calls: NotRequired[list[CallRecord]]
-    """Calls that are over, newest first."""
+    """Ended calls, newest first."""
     errorCode: NotRequired[str]
-    """Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-    catalogue is at /docs/errors.
+    """Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+    /docs/errors.
     """
     errorDetail: NotRequired[str]
-    """Addition: what exactly is wrong, where, and what was expected."""
+    """Addition: what was wrong, where, and what was expected."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     requestid: NotRequired[str]
-    """The request's identifier."""
+    """The request ID."""
     statusCode: str
-    """`0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-    refused inside the platform; `-6` every line that may be used is down.
+    """`0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+    invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
     """
     statusmsg: str
-    """`succ`, or what is wrong in a few words."""
+    """`succ`, or a short error message."""
 
 
 class Campaign(TypedDict):
     """A campaign."""
     definition: NewCampaign
-    """As it was asked for, with what was left out."""
+    """The submitted definition, with defaults filled in."""
     progress: CampaignSummary
     storedNumbers: NotRequired[int]
     """While the state is `loading`: how many numbers of the incoming list are stored so far."""
@@ -966,32 +966,32 @@ class Campaign(TypedDict):
 
 
 class CampaignCallerIds(TypedDict):
-    """What callees see."""
+    """Caller ID selection."""
     localPresence: NotRequired[bool]
-    """A callee sees a caller ID of the own area, where there is one."""
+    """Prefers a caller ID from the callee's area."""
     numbers: NotRequired[list[str]]
-    """Caller IDs that the application may show, in order."""
+    """Caller IDs that the application can use, in order."""
     pool: NotRequired[str]
-    """A pool of caller IDs in place of numbers and of all that follows; as it is now."""
+    """A caller ID pool to use instead of the other fields, with its current settings."""
     rest: NotRequired[CallerIdRest]
-    """When a caller ID is left alone for a while."""
+    """When to suspend a caller ID temporarily."""
     rotate: NotRequired[bool]
-    """Each is shown equally often; else the first that may be."""
+    """Uses the caller IDs in turn. Otherwise the first eligible one is used."""
     sticky: NotRequired[bool]
-    """A callee sees the caller ID that called last time."""
+    """Reuses the caller ID that last called the callee."""
 
 
 class CampaignCaps(TypedDict):
-    """How often one callee is called, by all campaigns of the account together; days and weeks of the
-    callee's zone.
+    """Call limits per callee, across all of the account's campaigns. Days and weeks are in the callee's
+    time zone.
     """
     aDay: NotRequired[int]
     aWeek: NotRequired[int]
-    """From Monday on."""
+    """The weekly limit. Weeks start on Monday."""
 
 
 class CampaignContent(TypedDict):
-    """One item of what is said."""
+    """One item of the message."""
     content: str
     lang: NotRequired[str]
     """`zh` or `en`."""
@@ -1000,55 +1000,55 @@ class CampaignContent(TypedDict):
 
 
 class CampaignCounts(TypedDict):
-    """A campaign's numbers by what became of them."""
+    """A campaign's numbers by outcome."""
     answered: int
-    """Somebody answered."""
+    """Answered."""
     busy: int
-    """The last call met a busy line."""
+    """The last call was busy."""
     cancelled: int
-    """The campaign was cancelled before."""
+    """Cancelled before completion."""
     confirmed: int
-    """Somebody answered and pressed the confirming key."""
+    """Answered and confirmed by key."""
     declined: int
-    """The callee sent the last call away."""
+    """The last call was declined."""
     failed: int
     """The last call could not be connected."""
     noAnswer: int
-    """Nobody answered the last call."""
+    """The last call was not answered."""
     noSuchNumber: int
-    """There is no such number."""
+    """The number does not exist."""
     out: int
-    """They wait for a line, or their calls are under way."""
+    """Waiting for a line, or in a call."""
     refused: int
-    """A rule let no call through."""
+    """Blocked by a rule."""
     waiting: int
-    """They wait for their time."""
+    """Waiting for their calling time."""
 
 
 class CampaignNumber(TypedDict):
     """One number of a campaign."""
     calls: int
-    """Its calls that were dialled and are over."""
+    """The number of dialled calls that have ended."""
     nextAt: NotRequired[str]
-    """When it is asked about next."""
+    """When the number is next evaluated."""
     number: str
-    """National form."""
+    """The number in national format."""
     result: NotRequired[str]
-    """What it came to, as the counts are called."""
+    """The outcome, named as in the counts."""
     rule: NotRequired[str]
-    """What it waits for, or what ended it without a call."""
+    """The rule that delays the number, or that ended it without a call."""
     state: str
     """`waiting`, `out` or `done`."""
     userdata: NotRequired[str]
-    """What its callbacks echo, where that is its own."""
+    """The row's own user data, returned in its callbacks."""
 
 
 class CampaignNumberPage(TypedDict):
     """A page of a campaign's numbers."""
     nextAfter: NotRequired[int]
-    """What `after` is for the next page; absent on the last one."""
+    """The `after` value for the next page. Absent on the last page."""
     numbers: list[CampaignNumber]
-    """In the order of the list."""
+    """In list order."""
 
 
 class CampaignPage(TypedDict):
@@ -1056,142 +1056,141 @@ class CampaignPage(TypedDict):
     campaigns: list[CampaignSummary]
     """Newest first."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
 
 
 class CampaignPlan(TypedDict):
-    """What a campaign would do now, if nobody answered and lines were free."""
+    """A campaign dry run, which assumes free lines and no answered calls."""
     at: str
-    """The moment that was asked about: now, or when a recurring campaign comes round next."""
+    """The evaluated time: now, or a recurring campaign's next run."""
     later: list[PlannedHour]
-    """Those that would be called later, by the hour."""
+    """Numbers that would be called later, by hour."""
     never: dict[str, int]
-    """Those that would not be called, by the campaign's rule."""
+    """Numbers that would not be called, by campaign rule."""
     now: int
-    """Those that would be called then."""
+    """Numbers that would be called at that time."""
     numbers: list[PlannedNumber]
-    """The first 200, one by one."""
+    """Details of the first 200 numbers."""
     refused: dict[str, int]
-    """Those that the gate would refuse, by the gate's rule."""
+    """Numbers that the outbound policy would reject, by policy rule."""
     waiting: int
-    """Numbers that wait, all of which were asked about."""
+    """The count of pending numbers, all of which were evaluated."""
 
 
 class CampaignReport(TypedDict):
-    """What came of a campaign so far."""
+    """A campaign's results so far."""
     answerRate: float
-    """Answered calls for each call, 0 to 1."""
+    """The answer rate, 0 to 1."""
     calls: CallCounts
     campaignId: str
     hours: list[ReportHour]
-    """Hours in which somebody was called, oldest first."""
+    """The hours that had calls, oldest first."""
     meanTalkS: float
-    """How long one took on average, seconds."""
+    """Average talk time, in seconds."""
     name: str
     numbers: CampaignCounts
-    """Its numbers by what they came to."""
+    """Numbers by outcome."""
     state: str
     talkS: int
-    """How long answered calls took together, seconds."""
+    """Total talk time, in seconds."""
 
 
 class CampaignRetry(TypedDict):
-    """When a number is called again after one kind of call."""
+    """The retry rule for one outcome."""
     afterMin: list[int]
-    """Minutes after the first such call, after the second…: as many further calls as entries."""
+    """The delay before each retry, in minutes. Each entry adds one retry."""
     on: RetryAfter
     otherCallerId: NotRequired[bool]
-    """The next call shows another caller ID."""
+    """Whether the retry uses a different caller ID."""
 
 
 class CampaignSummary(TypedDict):
-    """How far a campaign is."""
+    """A campaign's progress."""
     appid: str
     calls: int
-    """Calls that were dialled and are over."""
+    """The number of dialled calls that have ended."""
     campaignId: str
     counts: CampaignCounts
     createdAt: str
     duplicates: int
-    """Rows of the list that named a number again."""
+    """The number of duplicate rows."""
     finishedAt: NotRequired[str]
-    """When its last number was done."""
+    """When the last number was completed."""
     name: str
     nextRunAt: NotRequired[str]
-    """Of a recurring one: when its next run begins."""
+    """For a recurring campaign, the start of the next run."""
     rejected: int
-    """Rows of the list that were not taken."""
+    """The number of rejected rows."""
     runOf: NotRequired[str]
-    """Of a run: the recurring campaign."""
+    """For a run, the recurring campaign that it belongs to."""
     skippedRunAt: NotRequired[str]
-    """Of a recurring one: the last time that was left out, because the run before still went on."""
+    """For a recurring campaign, the last run skipped because the previous one was still active."""
     startedAt: NotRequired[str]
     state: str
-    """`draft`, `loading`, `running`, `paused`, `cancelled` or `finished`. A cancelled one is over
-    when `finishedAt` is there.
+    """`draft`, `loading`, `running`, `paused`, `cancelled` or `finished`. A cancelled campaign has
+    ended once `finishedAt` is set.
     """
     total: int
-    """Its numbers. The counts below add up to it."""
+    """The count of numbers, which is the sum of the counts by outcome."""
 
 
-# A voice captcha. Every scalar may be written as a string or a number; unknown fields are passed
-# over.
+# A voice verification code. Scalar values can be strings or numbers. Unknown fields are ignored.
 CaptchaRequest = TypedDict(
     "CaptchaRequest",
     {
-        # The application's number.
+        # The application ID.
         "appid": 'Union[str, float]',
-        # Addition: where the result callback goes, instead of the application's address.
+        # Addition: the result callback URL. Overrides the application's.
         "cdrUrl": 'NotRequired[Union[str, float]]',
-        # What is spelled: 4 to 8 digits and letters, in either case.
+        # The code to spell: 4 to 8 digits or letters, in either case.
         "code": 'Union[str, float]',
-        # The line number that the callee sees. Absent: the account's first one that the application
-        # may show.
+        # The caller ID. Default: the application's first allowed caller ID.
         "from": 'NotRequired[Union[str, float]]',
         # Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
         "fromPool": 'NotRequired[Union[str, float]]',
-        # The language that it is spelled in.
+        # The language in which the code is spelled.
         "lang": 'NotRequired[Lang]',
-        # Addition: as `cdrUrl`, for status callbacks.
+        # Addition: the status callback URL. Overrides the application's.
         "statusUrl": 'NotRequired[Union[str, float]]',
         # The number to call: a mobile number, or a landline with its area code.
         "to": 'Union[str, float]',
-        # Your own text, at most 4 KiB of UTF-8; comes back in the result callback.
+        # Your own data, returned in the result callback. At most 4 KiB of UTF-8.
         "userdata": 'NotRequired[Union[str, float]]',
     },
 )
 
 
-# Which records; conditions are joined by "and". One that we do not know is refused: overlooked, it
-# would pick more than is wanted.
+# Record filters, combined with AND. Unknown filters are rejected, because ignoring one would match
+# too many records.
 CdrConditions = TypedDict(
     "CdrConditions",
     {
-        # One of whose legs called the agent of this number (`agentNo`).
+        # Filter by any leg's agent number (`agentNo`).
         "agent": 'NotRequired[str]',
-        # Of this application.
+        # Filter by application.
         "application": 'NotRequired[str]',
-        # Click-to-call that ended so, 0 to 5.
+        # Filter by click-to-call hang-up reason, 0 to 5.
         "byeType": 'NotRequired[int]',
-        # Of this kind.
+        # Filter by call type.
         "callType": 'NotRequired[CallType]',
-        # One of whose legs has this cause.
+        # Filter by any leg's cause.
         "cause": 'NotRequired[CallCause]',
-        # One of whose legs showed this line number, in any form.
+        # Filter by any leg's caller ID, in any format.
         "from": 'NotRequired[str]',
-        # One of whose legs came through the queue of this name.
+        # Filter by any leg's queue name.
         "queue": 'NotRequired[str]',
-        # Of this request.
+        # Filter by request ID.
         "requestId": 'NotRequired[str]',
-        # 0 the callee answered, 1 not.
+        # 0 if the callee answered, otherwise 1.
         "result": 'NotRequired[int]',
-        # Begun at this time or later (RFC 3339).
+        # Started at or after this time (RFC 3339).
         "since": 'NotRequired[str]',
-        # One of whose legs called this number, in any form: a click's caller or callee.
+        # Filter by any leg's called number, in any format. Matches both the caller and the callee of a
+        # click-to-call.
         "to": 'NotRequired[str]',
-        # One of whose legs was last dialled on this trunk.
+        # Filter by any leg's last trunk.
         "trunk": 'NotRequired[str]',
-        # Begun before this time (RFC 3339).
+        # Started before this time (RFC 3339).
         "until": 'NotRequired[str]',
     },
 )
@@ -1200,45 +1199,45 @@ CdrConditions = TypedDict(
 class CdrExport(TypedDict):
     """An export of call detail records."""
     conditions: Any
-    """Which records."""
+    """The record filters."""
     createdAt: str
     dateCells: NotRequired[bool]
     """With `xlsx`: times are date cells in the account's zone instead of 14-digit texts."""
     expiresAt: NotRequired[str]
     """When the file is deleted."""
     failure: NotRequired[str]
-    """Why it came to nothing."""
+    """The failure reason."""
     finishedAt: NotRequired[str]
     format: CdrExportFormat
     id: str
     notifyApplication: NotRequired[str]
-    """The application whose `cdr_url` is told when it is ready, or has failed."""
+    """The application whose `cdr_url` is notified when the export is ready or fails."""
     octets: int
-    """The file's length so far."""
+    """The file size so far, in bytes."""
     reachedAt: NotRequired[str]
-    """The start of the last record so far. The newest come first: what is older is still to come."""
+    """The start time of the last record written. Records are written newest first."""
     records: int
-    """Records so far. There is no total: nothing is counted beforehand."""
+    """The number of records written so far. The total is not known in advance."""
     scheduleId: NotRequired[str]
-    """The schedule that it comes from."""
+    """The schedule that created the export."""
     state: str
     """`waiting`, `running`, `ready`, `failed`, `cancelled` or `expired`."""
     url: NotRequired[str]
-    """Of a file that is ready: a fresh link for whoever has no credentials; it expires. Absent where
-    the file shows what the credential may not see.
+    """A new, expiring download link that needs no credentials. Absent if the file is not ready or
+    contains data that the credential cannot read.
     """
 
 
 class CdrExportOrder(TypedDict):
-    """An export that is ordered."""
+    """The export to create."""
     conditions: NotRequired[CdrConditions]
-    """The same as those of the list; absent: every record."""
+    """The same filters as in the CDR search. Default: all records."""
     dateCells: NotRequired[bool]
     """With `xlsx`: times are date cells in the account's zone instead of 14-digit texts."""
     format: NotRequired[CdrFileFormat]
     notifyApplication: NotRequired[str]
-    """An application's `appSid`: its `cdr_url` gets the signed callback `cdr.export` when the file is
-    ready, or has failed. Needs the scope `deliveries:resend` besides.
+    """The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when the
+    file is ready or fails. Also requires the `deliveries:resend` scope.
     """
 
 
@@ -1247,48 +1246,48 @@ class CdrExportPage(TypedDict):
     exports: list[CdrExport]
     """Newest first."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
 
 
 class CdrExportSchedule(TypedDict):
-    """An export that comes again."""
+    """A recurring export."""
     conditions: Any
-    """Which records."""
+    """The record filters."""
     coveredTo: str
-    """Calls that began before are covered by the exports until now."""
+    """Exports so far cover the calls that started before this time."""
     createdAt: str
     cron: str
-    """Minute, hour, day of the month, month, day of the week."""
+    """A cron expression: minute, hour, day of month, month and day of week."""
     dateCells: NotRequired[bool]
     """With `xlsx`: times are date cells in the account's zone instead of 14-digit texts."""
     format: CdrExportFormat
     id: str
     nextAt: str
-    """The end of what the next export covers."""
+    """The end of the period that the next export covers."""
     notifyApplication: NotRequired[str]
-    """The application whose `cdr_url` is told of each."""
+    """The application whose `cdr_url` is notified of each export."""
     zone: str
-    """The zone of these."""
+    """The time zone of `cron`."""
 
 
 class CdrExportScheduleOrder(TypedDict):
-    """A schedule that is wanted."""
+    """The export schedule to create."""
     conditions: NotRequired[CdrConditions]
-    """The same as those of the list. `since` and `until` are the schedule's: each export covers what
-    began since the one before.
+    """The same filters as in the CDR search. The schedule sets `since` and `until`: each export covers
+    the calls that started since the previous one.
     """
     cron: NotRequired[str]
-    """Minute, hour, day of the month, month, day of the week: `0 2 * * *` is two o'clock each night."""
+    """Minute, hour, day of month, month and day of week. `0 2 * * *` runs daily at 02:00."""
     dateCells: NotRequired[bool]
     """With `xlsx`: times are date cells in the account's zone instead of 14-digit texts."""
     format: NotRequired[CdrExportFormat]
-    """`push` needs the scope `deliveries:resend` besides."""
+    """The output format. `push` also requires the `deliveries:resend` scope."""
     notifyApplication: NotRequired[str]
-    """An application's `appSid`: its `cdr_url` gets the signed callback `cdr.export` when an export is
-    ready, or has failed. Needs the scope `deliveries:resend` besides.
+    """The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when an
+    export is ready or fails. Also requires the `deliveries:resend` scope.
     """
     zone: NotRequired[str]
-    """The zone of these, such as `Asia/Shanghai`; absent: the account's."""
+    """The time zone of `cron`, such as `Asia/Shanghai`. Default: the account's."""
 
 
 class CdrExportSchedules(TypedDict):
@@ -1302,46 +1301,46 @@ class CdrPage(TypedDict):
     cdrs: list[CallDetailRecord]
     """Newest first."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent behind the last record. A page may be short, even empty, and
-    have one: see `scannedUntil`.
+    """The cursor for the next page. Absent after the last record. A short or empty page can still have
+    one; see `scannedUntil`.
     """
     scannedUntil: NotRequired[str]
-    """Conditions without an index left so many records out that the page ended here before it was
-    full: everything that began after this time has been looked at.
+    """Set if unindexed filters reached the scan limit before the page was full. All records that
+    started after this time have been scanned.
     """
 
 
 class CdrPush(TypedDict):
-    """What is to be pushed: records by `ids`, or else all that the other conditions pick."""
+    """The records to resend: those in `ids`, or otherwise all that match the filters."""
     application: NotRequired[str]
-    """Of this application."""
+    """Filter by application."""
     ids: NotRequired[list[str]]
     """Up to 500, each a `conversationSid`, `callSid` or `callid`."""
     since: NotRequired[str]
-    """Begun at this time or later (RFC 3339)."""
+    """Started at or after this time (RFC 3339)."""
     until: NotRequired[str]
-    """Begun before this time (RFC 3339)."""
+    """Started before this time (RFC 3339)."""
 
 
 class CdrPushed(TypedDict):
-    """What a push came to."""
+    """The result of a CDR resend."""
     callbacks: NotRequired[list[str]]
-    """The `webhook-id` of each callback that is on its way."""
+    """The `webhook-id` of each queued callback."""
     export: NotRequired[CdrExport]
-    """Of a range: it is pushed in the background, and its progress can be read there."""
+    """For a range, the background export that sends it and reports progress."""
 
 
 class Choice(TypedDict):
     """An account to choose."""
     name: str
     sid: str
-    """Its AccountSid; empty for the platform itself."""
+    """The AccountSid. Empty for the platform itself."""
 
 
 class Choices(TypedDict):
-    """RFC 9457, with the accounts to choose from."""
+    """An error response (RFC 9457) with the accounts to choose from."""
     accounts: list[Choice]
-    """For `account` of the next try."""
+    """Send one of these as `account` in the next request."""
     code: str
     errorCode: str
     status: int
@@ -1350,136 +1349,138 @@ class Choices(TypedDict):
 
 
 class ChooseStepDocument(TypedDict):
-    """Parts calls by what is known of them."""
+    """Branches on a call variable."""
     by: str
-    """What is looked at: `caller`, `called`, or what a step has kept."""
+    """The value to test: `caller`, `called` or a variable stored by a step."""
     cases: dict[str, str]
-    """The step for each value; one that ends in `*` holds for all that begin so. The longest that fits counts."""
+    """The next step for each value. A value ending in `*` matches by prefix. The longest match wins."""
     otherwise: str
-    """The step for all others."""
+    """The next step if nothing matches."""
 
 
 class Click2Call(TypedDict):
-    """Connects two phones: the caller is rung first, then, on its behalf, the callee. Every scalar may
-    be written as a string or a number.
-    """
+    """Rings the caller, then the callee, and connects them. Scalar values can be strings or numbers."""
     callee: Union[str, float]
     """The number that the caller is connected to."""
     calleeCli: NotRequired[Union[str, float]]
-    """The line number that the callee sees; absent: as above."""
+    """The caller ID shown to the callee. Default: the application's first allowed caller ID."""
     calleeCliPool: NotRequired[Union[str, float]]
     """Addition: the name of a caller-ID pool, instead of `calleeCli`."""
     calleeVoice: NotRequired[Union[str, float]]
-    """What the callee alone hears after it has answered, before the two are connected."""
+    """The audio played only to the callee, after answering and before the parties are connected."""
     caller: Union[str, float]
-    """The number of who is rung first: a mobile, a landline with its area code, 400/800 and service
-    numbers. Also taken: +86, 0086 or 86 in front, spaces, hyphens, parentheses.
+    """The number to ring first: a mobile, a landline with area code, or a 400, 800 or service number.
+    A +86, 0086 or 86 prefix, spaces, hyphens and parentheses are accepted.
     """
     callerCli: NotRequired[Union[str, float]]
-    """The line number that the caller sees. Absent: the account's first one that the application may
-    show.
-    """
+    """The caller ID shown to the caller. Default: the application's first allowed caller ID."""
     callerCliPool: NotRequired[Union[str, float]]
     """Addition: the name of a caller-ID pool, instead of `callerCli`."""
     callerVoice: NotRequired[Union[str, float]]
-    """What the caller alone hears meanwhile."""
+    """The audio played only to the caller during `calleeVoice`."""
     cdrUrl: NotRequired[Union[str, float]]
-    """Where the call record goes, instead of the application's address."""
+    """The CDR callback URL. Overrides the application's."""
     failVoice: NotRequired[Union[str, float]]
-    """With `ringbackMode` 1: what the caller hears when the callee is not reached; absent: a spoken
-    announcement.
+    """With `ringbackMode` 1, the audio played to the caller if the callee is not reached. Default: a
+    spoken announcement.
     """
     greetVoice: NotRequired[Union[str, float]]
-    """A file of the application's media library that the caller hears after it has answered, before
-    the callee is called.
+    """An audio file from the application's media library, played to the caller after answering and
+    before the callee is dialled.
     """
     lastMinVoice: NotRequired[Union[str, float]]
-    """What both hear a minute before `maxDuration` is over, where that is more than 60; absent: a
+    """The audio played to both parties one minute before `maxDuration`, if that exceeds 60. Default: a
     spoken announcement.
     """
     maskedCallee: NotRequired[Union[Literal["true", "false"], bool]]
-    """Addition: numbers of those who are called are shown as `138****0001` in callbacks, and to
-    readers without the scope `numbers:read`.
+    """Addition: masks called numbers as `138****0001` in callbacks, and for credentials without the
+    `numbers:read` scope.
     """
     maxDuration: NotRequired[Union[str, int]]
-    """The longest talk in seconds, counted from when the two are connected; absent or 0: no limit."""
+    """Maximum talk time in seconds, from when the parties are connected. Omit it or send 0 for no
+    limit.
+    """
     record: NotRequired[Union[Literal["0", "1", "2", "true", "false"], int, bool]]
-    """0 no recording; 1 from the callee's ringing; 2, or `true`, from its answer."""
+    """0 does not record. 1 records from when the callee rings. 2 or `true` records from when the
+    callee answers.
+    """
     ringbackMode: NotRequired[Union[Literal["0", "1"], int]]
     """0: the caller hears the callee's ringback and failure announcements; 1: the platform's."""
     ringbackVoice: NotRequired[Union[str, float]]
-    """With `ringbackMode` 1: what the caller hears while the callee rings; absent: a ringback tone."""
+    """With `ringbackMode` 1, the audio played to the caller while the callee rings. Default: a
+    ringback tone.
+    """
     statusUrl: NotRequired[Union[str, float]]
-    """Where status callbacks go, instead of the application's address."""
+    """The status callback URL. Overrides the application's."""
     userData: NotRequired[Union[str, float]]
-    """Your own text, at most 256 bytes of UTF-8; comes back in the callbacks."""
+    """Your own data, returned in callbacks. At most 256 bytes of UTF-8."""
 
 
 class CollectStepDocument(TypedDict):
-    """Takes digits of the caller."""
+    """Collects digits from the caller."""
     end_key: NotRequired[str]
-    """The key that ends them; absent: `#`."""
+    """The key that ends input. Default: `#`."""
     keep_as: str
-    """Under which name they are known from then on, here and to the customer's programs."""
+    """The variable that stores the digits, for later steps and your backend."""
     max_digits: NotRequired[int]
-    """The most digits, after which it waits for no more; absent: 32."""
+    """Maximum number of digits, at which collection ends. Default: 32."""
     min_digits: NotRequired[int]
-    """The fewest digits; absent: 1."""
+    """Minimum number of digits. Default: 1."""
     next: str
-    """The step after it."""
+    """The next step."""
     otherwise: str
-    """The step for whoever has given too few."""
+    """The next step if too few digits are entered."""
     say: list[SayDocument]
-    """What is said."""
+    """The message to play."""
     times: NotRequired[int]
-    """How often it is asked; absent: 2."""
+    """How many times to prompt. Default: 2."""
     wait_s: NotRequired[int]
-    """How long the next digit is waited for, seconds; absent: 5."""
+    """Seconds to wait for the next digit. Default: 5."""
 
 
 class ConfigStatus(TypedDict):
-    """The configuration that the node works with."""
+    """The node's active configuration."""
     version: int
-    """Rises with every change."""
+    """Increases with each change."""
 
 
 class Conversation(TypedDict):
-    """The whole story of a conversation."""
+    """A conversation with its events."""
     conversationId: str
     events: list[TimelineEvent]
-    """In the order in which they happened."""
+    """In chronological order."""
     sip: NotRequired[str]
-    """Where its SIP messages are, if they were kept."""
+    """The location of the SIP trace, if it was stored."""
 
 
 class ConversationAnswer(TypedDict):
     """One conversation."""
     callSid: NotRequired[str]
-    """Addition, of addCall: the third party's call."""
+    """Addition: for `addCall`, the third party's call ID."""
     conversation: NotRequired[ConversationRecord]
     """The conversation."""
     conversationSid: NotRequired[str]
-    """The conversation's identifier; present when a call was accepted."""
+    """The conversation ID. Present if a call was accepted."""
     errorDetail: NotRequired[str]
-    """Addition: what exactly is wrong, where, and what was expected."""
+    """Addition: what was wrong, where, and what was expected."""
     statusCode: str
-    """`00000` success; else the five digits of the failure, explained at /docs/errors."""
+    """`00000` for success, otherwise a five-digit error code. See /docs/errors."""
     statusMsg: str
-    """`success`, or what is wrong in a few words."""
+    """`success`, or a short error message."""
 
 
 class ConversationEnvelope(TypedDict):
-    """The envelope of every answer."""
+    """The envelope of every response."""
     callSid: NotRequired[str]
-    """Addition, of addCall: the third party's call."""
+    """Addition: for `addCall`, the third party's call ID."""
     conversationSid: NotRequired[str]
-    """The conversation's identifier; present when a call was accepted."""
+    """The conversation ID. Present if a call was accepted."""
     errorDetail: NotRequired[str]
-    """Addition: what exactly is wrong, where, and what was expected."""
+    """Addition: what was wrong, where, and what was expected."""
     statusCode: str
-    """`00000` success; else the five digits of the failure, explained at /docs/errors."""
+    """`00000` for success, otherwise a five-digit error code. See /docs/errors."""
     statusMsg: str
-    """`success`, or what is wrong in a few words."""
+    """`success`, or a short error message."""
 
 
 # One leg.
@@ -1492,11 +1493,11 @@ ConversationLeg = TypedDict(
         "callSid": 'str',
         # `initiated`, `ringing`, `answered`, `completed`; `""` before it is dialled.
         "callStatus": 'str',
-        # `completed`, `no-answer`, `time-out` or `failed`; known once it is over.
+        # `completed`, `no-answer`, `time-out` or `failed`, once the leg has ended.
         "cause": 'str',
-        # Seconds from the answer to the end.
+        # Talk time in seconds, from answer to hang-up.
         "duration": 'str',
-        # The line number shown.
+        # The caller ID.
         "from": 'str',
         "ringTime": 'str',
         # The final SIP status.
@@ -1509,37 +1510,37 @@ ConversationLeg = TypedDict(
 
 
 class ConversationRecord(TypedDict):
-    """A conversation, waiting, under way or over."""
+    """A queued, active or ended conversation."""
     accountSid: str
     apiVersion: str
-    """The SoftVersion of the path that it came on."""
+    """The SoftVersion in the request path."""
     appSid: str
     bridgeTime: str
-    """When the two were connected."""
+    """When the parties were connected."""
     byeType: str
-    """`0` to `5`, as in the call record; known once it is `ended`."""
+    """The hang-up reason, `0` to `5`, as in the CDR. Set once the state is `ended`."""
     calls: list[ConversationLeg]
-    """In the order in which they were dialled."""
+    """In dialling order."""
     conversationSid: str
     createTime: str
     """When it was accepted."""
     endTime: str
-    """When it was over."""
+    """When it ended."""
     endedBy: str
     """`caller`, `callee`, `third_party`, `api`, `time_limit` or `platform`."""
     hangupReason: str
-    """Why it ended, in one word."""
+    """A one-word hang-up reason."""
     recordingDuration: str
-    """Seconds."""
+    """The recording's duration, in seconds."""
     recordingSid: str
     recordingUrl: str
-    """A fresh link, once the recording can be had."""
+    """A new link to the recording, once it is ready."""
     state: str
     """`waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way` (on
     another node) or `ended`.
     """
     timeline: list[ConversationTimelineEntry]
-    """What has happened so far, in order."""
+    """The events so far, in order."""
     userData: str
 
 
@@ -1547,11 +1548,11 @@ class ConversationSip(TypedDict):
     """The SIP messages of a conversation."""
     conversationId: str
     dropped: int
-    """How many messages were not kept for want of room."""
+    """The number of messages dropped at the size limit."""
     legs: list[SipLeg]
-    """The calls and their tries that messages are of."""
+    """The calls and attempts that the messages belong to."""
     messages: list[SipMessage]
-    """In the order in which they went."""
+    """In chronological order."""
 
 
 class ConversationSummary(TypedDict):
@@ -1566,119 +1567,119 @@ class ConversationSummary(TypedDict):
     endedBy: str
     hangupReason: str
     state: str
-    """As in a conversation."""
+    """The conversation's state, with the same values as in a single conversation."""
     userData: str
 
 
 class ConversationTimeline(TypedDict):
-    """Everything of one conversation."""
+    """A conversation's complete history."""
     conversation: TimelineHead
     deliveries: list[CallbackDelivery]
-    """Its callbacks in the order in which they were caused, each with every attempt."""
+    """The callbacks in order of creation, each with all its attempts."""
     events: list[ConversationTimelineEvent]
-    """What happened, in order of time."""
+    """The events, in chronological order."""
     legs: list[TimelineLeg]
-    """By their places in the conversation."""
+    """Sorted by position in the conversation."""
     recordings: list[Recording]
 
 
 class ConversationTimelineEntry(TypedDict):
-    """One thing that happened."""
+    """A timeline event."""
     callSeq: str
-    """Whose leg it happened to; `""` where it concerns all."""
+    """The event's leg, or `""` if it concerns the whole conversation."""
     detail: Any
-    """What else is known of it; depends on `event`."""
+    """Event details, which depend on `event`."""
     event: str
-    """What: `dialling`, `ringing`, `answered`, `connected`, `recording_started`, `ended`,
+    """The event type: `dialling`, `ringing`, `answered`, `connected`, `recording_started`, `ended`,
     `talk_finished`, …
     """
     seq: str
-    """Its place in the conversation, from 0."""
+    """The position in the conversation, from 0."""
     timestamp: str
 
 
 class ConversationTimelineEvent(TypedDict):
-    """One thing that happened."""
+    """A timeline event."""
     at: str
     detail: Any
-    """What else is known of it; depends on `kind`."""
+    """Event details, which depend on `kind`."""
     kind: str
-    """What: `accepted`, `gate_decided`, `dialling`, `ringing`, `answered`, `key_pressed`, …,
+    """The event type: `accepted`, `gate_decided`, `dialling`, `ringing`, `answered`, `key_pressed`, …,
     `media_measured`, `callback_delivered`, `callback_failed`.
     """
     leg: NotRequired[int]
-    """Whose leg it happened to: the `leg` of one of `legs`."""
+    """The event's leg, matching `leg` in `legs`."""
     offsetMs: int
-    """Since the first event."""
+    """Milliseconds since the first event."""
     seq: int
-    """Its number: the same in every answer, and no other's in this conversation. Order is by time."""
+    """A stable number, unique in the conversation. Events are sorted by time, not by this number."""
     title: Bilingual
-    """In words."""
+    """A readable description."""
 
 
 class ConversationsAnswer(TypedDict):
     """A page of conversations."""
     callSid: NotRequired[str]
-    """Addition, of addCall: the third party's call."""
+    """Addition: for `addCall`, the third party's call ID."""
     conversationSid: NotRequired[str]
-    """The conversation's identifier; present when a call was accepted."""
+    """The conversation ID. Present if a call was accepted."""
     conversations: NotRequired[list[ConversationSummary]]
-    """Newest first, those that run too."""
+    """Newest first, including active conversations."""
     errorDetail: NotRequired[str]
-    """Addition: what exactly is wrong, where, and what was expected."""
+    """Addition: what was wrong, where, and what was expected."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     statusCode: str
-    """`00000` success; else the five digits of the failure, explained at /docs/errors."""
+    """`00000` for success, otherwise a five-digit error code. See /docs/errors."""
     statusMsg: str
-    """`success`, or what is wrong in a few words."""
+    """`success`, or a short error message."""
 
 
 class Credentials(TypedDict):
-    """Who signs in."""
+    """Sign-in credentials."""
     account: NotRequired[str]
-    """The AccountSid, where the address is a user of several accounts: the answer 409 lists them.
+    """The AccountSid, if the email address belongs to several accounts. The 409 response lists them.
     Empty for the platform itself.
     """
     code: NotRequired[str]
-    """The six digits of the second factor, or a recovery code."""
+    """The six-digit two-factor code, or a recovery code."""
     email: str
-    """The user's address."""
+    """The user's email address."""
     password: str
-    """Their password."""
+    """The user's password."""
 
 
 class DatabaseStatus(TypedDict):
-    """Where the rows are."""
+    """The database status."""
     bytes: int
     kind: str
     """`sqlite` or `postgresql`."""
 
 
 class DeadLetter(TypedDict):
-    """Work that was given up."""
+    """A job that was abandoned."""
     at: str
-    """When it was given up."""
+    """When it was abandoned."""
     attempts: int
-    """How often it was tried."""
+    """The number of attempts."""
     error: str
-    """What went wrong last."""
+    """The last error."""
     held: bool
-    """Whether it is begun no more until you say so, because its process ended in its midst again
-    and again. Other work goes on with its schedule, and leaves the list when it goes well.
+    """Whether the job is held until you retry it, because its process crashed repeatedly. Other jobs
+    keep their schedule and leave the list when they succeed.
     """
     id: str
     payload: Any
-    """The identifiers that it carries; empty for work that comes again and is always the same."""
+    """The IDs in the job's payload. Empty for periodic jobs without parameters."""
     queue: str
     since: str
-    """Since when it failed."""
+    """When it first failed."""
 
 
 class DeadLetterPage(TypedDict):
-    """A page of work that was given up."""
+    """A page of dead letters."""
     deadLetters: list[DeadLetter]
-    """The latest first."""
+    """Newest first."""
     nextCursor: NotRequired[str]
 
 
@@ -1687,63 +1688,63 @@ class DeliveryPage(TypedDict):
     deliveries: list[CallbackDelivery]
     """Newest first."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
 
 
 class DestinationDocument(TypedDict):
-    """Where a call goes: exactly one of these."""
+    """A call destination. Set exactly one field."""
     agent: NotRequired[str]
-    """To one agent, wherever he is reached."""
+    """Route to an agent's current phone."""
     flow: NotRequired[str]
-    """Through a flow."""
+    """Route to a flow."""
     number: NotRequired[str]
-    """To a telephone outside."""
+    """Route to an external number."""
     queue: NotRequired[str]
-    """To a queue, for its agents."""
+    """Route to a queue."""
 
 
 class DiskStatus(TypedDict):
-    """Room on a disk, bytes."""
+    """Disk space, in bytes."""
     free: int
     total: int
 
 
 class DoNotCall(TypedDict):
-    """A number of the list."""
+    """A do-not-call entry."""
     addedAt: str
     addedBy: str
-    """The credential that put it there."""
+    """The credential that added it."""
     note: str
     number: str
-    """National form."""
+    """The number in national format."""
 
 
 class DoNotCallPage(TypedDict):
-    """A page of the list."""
+    """A page of the do-not-call list."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     numbers: list[DoNotCall]
     """Newest first."""
 
 
 class Envelope(TypedDict):
-    """The envelope of every answer."""
+    """The envelope of every response."""
     callid: NotRequired[str]
-    """The call's identifier; present when a call was accepted."""
+    """The call ID. Present if a call was accepted."""
     errorCode: NotRequired[str]
-    """Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-    catalogue is at /docs/errors.
+    """Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+    /docs/errors.
     """
     errorDetail: NotRequired[str]
-    """Addition: what exactly is wrong, where, and what was expected."""
+    """Addition: what was wrong, where, and what was expected."""
     requestid: NotRequired[str]
-    """The request's identifier."""
+    """The request ID."""
     statusCode: str
-    """`0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-    refused inside the platform; `-6` every line that may be used is down.
+    """`0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+    invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
     """
     statusmsg: str
-    """`succ`, or what is wrong in a few words."""
+    """`succ`, or a short error message."""
 
 
 class FailedConversation(TypedDict):
@@ -1755,13 +1756,13 @@ class FailedConversation(TypedDict):
     """`notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`."""
     reason: Bilingual
     to: str
-    """Who was not reached."""
+    """The number that was not reached."""
 
 
 class FailingReceiver(TypedDict):
-    """A URL with callbacks that are being retried, were given up or are held back."""
+    """A URL with callbacks that are retrying, have failed or are held."""
     disabled: bool
-    """Nothing is sent there until its callbacks are sent again."""
+    """Whether delivery to this URL is suspended until its callbacks are resent."""
     lastError: NotRequired[str]
     since: NotRequired[str]
     """When the oldest of these callbacks was created."""
@@ -1769,23 +1770,23 @@ class FailingReceiver(TypedDict):
 
 
 class FirstCode(TypedDict):
-    """The first code."""
+    """A two-factor confirmation."""
     code: str
-    """The six digits that the app shows."""
+    """The six-digit code from the app."""
 
 
 class FlowDocument(TypedDict):
-    """What a caller goes through before somebody talks to him (IVR): steps that lead to one another."""
+    """An IVR flow: linked steps that handle a call before it reaches an agent."""
     application: NotRequired[str]
-    """In whose media library its recordings lie; needed where it names one."""
+    """The application whose media library has the audio files. Required if the flow plays any."""
     name: str
-    """Its name."""
+    """The name."""
     start: str
     """The first step."""
     steps: dict[str, StepDocument]
     """The steps by name."""
     title: NotRequired[str]
-    """For people."""
+    """A display name."""
 
 
 class FlowDraft(TypedDict):
@@ -1829,19 +1830,19 @@ class FlowProblem(TypedDict):
 class FlowResource(TypedDict):
     document: FlowDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class FlowResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[FlowResource]
 
 
@@ -1907,23 +1908,23 @@ class FlowVersionList(TypedDict):
 
 class FlowWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: FlowResource
 
 
 class ForgottenPassword(TypedDict):
-    """Who forgot their password."""
+    """A password reset request."""
     email: str
-    """The address that they sign in with."""
+    """The user's email address."""
 
 
 class HangUpStepDocument(TypedDict):
     """Ends the call."""
     say: NotRequired[list[SayDocument]]
-    """What is said before; absent: nothing."""
+    """The message played first. Default: none."""
 
 
-# Hours of a date.
+# A time range within a day.
 HoursDocument = TypedDict(
     "HoursDocument",
     {
@@ -1936,68 +1937,68 @@ HoursDocument = TypedDict(
 
 
 class HoursStepDocument(TypedDict):
-    """Parts business hours from the rest."""
+    """Branches on business hours."""
     closed: str
-    """The step outside of them."""
+    """The next step outside business hours."""
     holiday: NotRequired[str]
-    """The step on special days without hours; absent: as `closed`."""
+    """The next step on special days without hours. Default: the same as `closed`."""
     open: str
-    """The step within its hours."""
+    """The next step during business hours."""
     schedule: str
     """The schedule."""
 
 
 class InboundNumberDocument(TypedDict):
-    """A number under which an account can be called (a DID)."""
+    """An inbound number (DID) of an account."""
     application: str
-    """Whose callbacks tell of its calls, and whose call records they are."""
+    """The application that receives its callbacks and owns its call records."""
     caller_id_pool: NotRequired[str]
     """A pool to choose the caller ID of outgoing legs from. Default: show this number."""
     mask_numbers: NotRequired[bool]
     """Whether to mask callers' numbers in callbacks, events and records. Default: false."""
     name: NotRequired[str]
-    """For people: `Hotline`."""
+    """A display name, such as `Hotline`."""
     number: str
-    """The number, as carriers may write it; calls find it in any spelling."""
+    """The phone number. Inbound calls match it in any format."""
     to: NotRequired[DestinationDocument]
-    """Where its calls go; absent: the application's back end is told and steers them."""
+    """The destination of its calls. Default: the application's backend is notified and routes them."""
     trunks: NotRequired[list[str]]
-    """The trunks over which calls to it come; absent: any."""
+    """The trunks that deliver its calls. Default: any."""
 
 
 class InboundNumberResource(TypedDict):
     document: InboundNumberDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class InboundNumberResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[InboundNumberResource]
 
 
 class InboundNumberWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: InboundNumberResource
 
 
 class Invitation(TypedDict):
-    """An invitation that was not used yet."""
+    """A pending invitation."""
     createdAt: str
     email: str
     expiresAt: str
     id: str
     invitedBy: str
-    """Who made it."""
+    """The creator of the invitation."""
     name: NotRequired[str]
     role: str
 
@@ -2007,52 +2008,54 @@ class InvitationLink(TypedDict):
     email: str
     expiresAt: str
     id: str
-    """By which it is withdrawn."""
+    """The ID used to revoke the invitation."""
     role: Role
     url: str
-    """For the one who is invited only. It is shown this once."""
+    """The link, for the invited user only. It is returned only once."""
 
 
 class InvitationList(TypedDict):
     """The account's invitations."""
     invitations: list[Invitation]
-    """Those that were not used yet, the newest first."""
+    """Pending invitations, newest first."""
 
 
 class JobQueue(TypedDict):
-    """A queue of background work, on all nodes."""
+    """A background job queue, across all nodes."""
     done: int
-    """How often it went well since the platform was set up."""
+    """The number of successful runs since installation."""
     everyS: NotRequired[int]
-    """How often its job comes again by itself, seconds; absent: when there is a reason."""
+    """The interval of a periodic job, in seconds. Absent if the job runs on demand."""
     failed: int
     lastDurationMs: NotRequired[int]
     lastError: NotRequired[str]
-    """What went wrong last; it may have gone well since."""
+    """The last error. Later runs may have succeeded."""
     lastErrorAt: NotRequired[str]
     lastRunAt: NotRequired[str]
-    """When one began last."""
+    """When the last run started."""
     name: str
     oldestWaitingS: NotRequired[int]
-    """How long the first of them has been waiting, seconds."""
+    """The wait of the oldest due job, in seconds."""
     running: int
     waiting: int
-    """How much is due and not begun: jobs; callbacks of `wake_delivery`; exports of `exports`."""
+    """The number of due jobs that have not started. Counts callbacks for `wake_delivery` and exports
+    for `exports`.
+    """
 
 
 class JobQueues(TypedDict):
-    """Every queue."""
+    """All job queues."""
     queues: list[JobQueue]
     """By name."""
 
 
 class JobSchedule(TypedDict):
-    """Something that an account has come again."""
+    """A recurring campaign or export of an account."""
     accountSid: str
     cron: str
-    """Minute, hour, day, month, weekday, in the zone of the account or of the schedule."""
+    """A cron expression (minute, hour, day, month, weekday) in the account's or schedule's time zone."""
     id: str
-    """The campaign, or the schedule of exports."""
+    """The ID of the campaign or export schedule."""
     kind: ScheduledKind
     nextAt: str
 
@@ -2061,36 +2064,36 @@ class JobSchedulePage(TypedDict):
     """A page of schedules."""
     nextCursor: NotRequired[str]
     schedules: list[JobSchedule]
-    """The next one first."""
+    """Sorted by next run time."""
 
 
 class LimitsDocument(TypedDict):
-    """`limits:` of an account; what is absent is not limited by the account."""
+    """An account's limits. An omitted field sets no account-level limit."""
     calls_per_callee_a_day: NotRequired[int]
-    """Calls that one callee gets at most on a day of its zone without asking for them: notices, batches and campaigns together."""
+    """Maximum calls to one callee per day in the callee's time zone, across notifications, batches and campaigns."""
     calls_per_callee_a_week: NotRequired[int]
-    """The same for a week, from Monday on."""
+    """The same limit per week, starting on Monday."""
     max_calls: NotRequired[int]
-    """Calls at once."""
+    """Maximum concurrent calls."""
     max_cps: NotRequired[int]
-    """New calls a second."""
+    """Maximum new calls per second."""
     queue_max_len: NotRequired[int]
-    """Calls that may wait for a line; absent: the node's `calls.queue_max_len`."""
+    """Maximum calls waiting for a line. Default: the node's `calls.queue_max_len`."""
 
 
 class Link(TypedDict):
-    """A link, for whoever holds it."""
+    """Details of an invitation or password reset link."""
     account: NotRequired[str]
     """The account's name."""
     email: str
-    """For whom it is."""
+    """The recipient's email address."""
     purpose: LinkPurpose
 
 
 class LinkToken(TypedDict):
     """A link's token."""
     token: str
-    """What stands behind `#token=`."""
+    """The value after `#token=` in the link."""
 
 
 class ListPreview(TypedDict):
@@ -2109,7 +2112,7 @@ class ListPreview(TypedDict):
     """The first 5 numbers."""
 
 
-# A conversation that is under way.
+# An active conversation.
 LiveConversation = TypedDict(
     "LiveConversation",
     {
@@ -2119,57 +2122,57 @@ LiveConversation = TypedDict(
         "from": 'NotRequired[str]',
         # `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
         "kind": 'str',
-        # The node that carries it.
+        # The node that runs it.
         "node": 'NotRequired[str]',
         # When its request was accepted.
         "startedAt": 'str',
         # `queued` (for a line), `dialing`, `ringing` or `answered`.
         "state": 'str',
-        # Of a click the callee, else whoever is called.
+        # The called number. For click-to-call, the callee.
         "to": 'str',
     },
 )
 
 
 class LiveConversations(TypedDict):
-    """What is under way."""
+    """Current call activity."""
     conversations: list[LiveConversation]
     """Newest first."""
 
 
 class LiveLoad(TypedDict):
-    """What is under way."""
+    """Current call activity."""
     calls: int
     conversations: int
     maxCalls: NotRequired[int]
-    """The account's limit of calls at a time."""
+    """The account's maximum concurrent calls."""
     queued: int
-    """Calls that wait for a line."""
+    """Calls waiting for a line."""
 
 
 class LoggedRequest(TypedDict):
-    """A request and how it was answered. Passwords, tokens, codes and files are removed."""
+    """A logged request and its response. Passwords, tokens, codes and files are removed."""
     address: str
-    """From where it came."""
+    """The client's IP address."""
     at: str
     code: NotRequired[str]
-    """What was answered: a `statusCode` of the published surface, or a problem's `code`."""
+    """The published API's `statusCode`, or a problem's `code`."""
     credential: NotRequired[str]
-    """The credential that it showed; absent where that was not valid."""
+    """The credential used. Absent if it was invalid."""
     errorCode: NotRequired[str]
-    """The five digits of the catalogue of errors, where it failed."""
+    """The five-digit error code, if the request failed."""
     id: str
-    """The answer's `x-request-id`."""
+    """The response's `x-request-id`."""
     latencyMs: int
     method: str
     path: str
-    """With its query."""
+    """The path, including the query string."""
     requestBody: NotRequired[str]
-    """The beginning of its body, where that was JSON."""
+    """The start of the request body, if it was JSON."""
     requestId: NotRequired[str]
-    """The `requestid` or `conversationSid` that it was given: its timeline is there."""
+    """The `requestid` or `conversationSid` returned, which identifies the timeline."""
     responseBody: NotRequired[str]
-    """The beginning of the answer; not of what was read with success."""
+    """The start of the response body. Omitted for successful reads."""
     status: int
     """The HTTP status."""
 
@@ -2177,7 +2180,7 @@ class LoggedRequest(TypedDict):
 class LoggedRequestPage(TypedDict):
     """A page of requests."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     requests: list[LoggedRequest]
     """Newest first."""
 
@@ -2185,65 +2188,65 @@ class LoggedRequestPage(TypedDict):
 class Me(TypedDict):
     """A signed-in user."""
     account: NotRequired[AccountName]
-    """The user's account; absent for the platform's operators, who name one in `Yunling-Account`."""
+    """The user's account. Absent for operators, who select one with `Yunling-Account`."""
     email: str
     name: NotRequired[str]
     role: Role
     scopes: list[str]
-    """What they may do there."""
+    """The user's scopes in the account."""
     secondFactor: bool
-    """Whether signing in needs a code too."""
+    """Whether two-factor authentication is on."""
     zone: str
-    """The zone of the 14-digit stamps of the account's call records, such as `Asia/Shanghai`."""
+    """The time zone of the 14-digit timestamps in call records, such as `Asia/Shanghai`."""
 
 
 class Media(TypedDict):
-    """A recording of a media library."""
+    """An audio file in a media library."""
     appid: str
     bytes: NotRequired[int]
-    """The file's size."""
+    """The file size, in bytes."""
     channels: NotRequired[int]
-    """The file's channels; they are mixed to one."""
+    """The original channel count. Playback is mono."""
     format: NotRequired[str]
-    """What the file is: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`."""
+    """The file format: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`."""
     lengthMs: int
-    """How long it plays."""
+    """The duration, in milliseconds."""
     loudness: NotRequired[MediaLoudness]
     managedBy: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The file's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     name: str
-    """What `contents` and `finishvoice` call it."""
+    """The name used in `contents` and `finishvoice`."""
     normalised: bool
-    """Whether it was brought to the usual loudness, -20 LUFS."""
+    """Whether loudness was normalised to -20 LUFS."""
     rateHz: NotRequired[int]
-    """The file's sample rate; it is played at 8 kHz."""
+    """The original sample rate. Playback uses 8 kHz."""
     sha256: str
     """SHA-256 of the file, hexadecimal."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
     warnings: list[MediaWarning]
-    """What its owner should know. Never a reason not to play it."""
+    """Audio quality warnings. They never prevent playback."""
 
 
 class MediaDocument(TypedDict):
-    """A recording of a media library. Its sound lies apart, under the hash of its file."""
+    """An audio file in a media library. The audio is stored separately, under its hash."""
     name: str
-    """What `contents` calls it."""
+    """The name used in `contents`."""
     normalise: NotRequired[bool]
-    """Whether it is brought to the usual loudness; absent: it is."""
+    """Whether to normalise loudness. Default: true."""
     sha256: str
-    """SHA-256 of the file, 64 hex digits: one that the account has already. Others are uploaded, or come with `yunling apply`."""
+    """The SHA-256 (64 hex digits) of a file that the account already has. Add new files by upload or with `yunling apply`."""
 
 
 class MediaLoudness(TypedDict):
-    """How loud a recording is to the ear: integrated loudness by EBU R 128, of what the telephone carries."""
+    """The integrated loudness (EBU R 128) of the telephone-band audio."""
     afterLufs: float
-    """As it is played."""
+    """The playback loudness."""
     beforeLufs: float
-    """As it came."""
+    """The original loudness."""
     truePeakDbtp: float
-    """The highest peak as it is played, dB below full scale."""
+    """The true peak at playback, in dB relative to full scale."""
 
 
 class MediaPage(TypedDict):
@@ -2251,43 +2254,43 @@ class MediaPage(TypedDict):
     media: list[Media]
     """By name."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
 
 
 class MediaQuality(TypedDict):
-    """What we received of a leg, as RFC 3550 measures it."""
+    """Reception statistics for a leg (RFC 3550)."""
     jitterMs: float
     """Interarrival jitter."""
     lostPercent: float
-    """The share that never came."""
+    """Packet loss, in percent."""
     packets: int
-    """Packets that came."""
+    """Packets received."""
     reportedLostPercent: NotRequired[float]
-    """What the peer says that it lost of ours, if it says so."""
+    """Packet loss reported by the peer, if available."""
     roundTripMs: NotRequired[float]
 
 
 class MediaResource(TypedDict):
     document: MediaDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class MediaResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[MediaResource]
 
 
 class MediaWarning(TypedDict):
-    """Something that the owner of a recording should know."""
+    """A warning about an audio file."""
     code: str
     """`clipped`, `silent`, `long_silence`, `mixed_to_mono`, `channels_cancel`, `too_quiet`,
     `peaks_limited` or `damaged_parts_left_out`.
@@ -2297,36 +2300,36 @@ class MediaWarning(TypedDict):
 
 class MediaWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: MediaResource
 
 
 class MenuStepDocument(TypedDict):
-    """Lets the caller choose by a key. Keys are heard while it speaks."""
+    """Lets the caller choose an option by key. Keys are accepted during the prompt."""
     keys: dict[str, str]
     """The step for each key: `0` to `9`, `*` or `#`."""
     otherwise: str
-    """The step for whoever has chosen nothing."""
+    """The next step if no option is chosen."""
     say: list[SayDocument]
-    """What is said."""
+    """The message to play."""
     times: NotRequired[int]
-    """How often it is said, where no key or a wrong one comes; absent: 2."""
+    """How many times to play the prompt if no valid key is pressed. Default: 2."""
     wait_s: NotRequired[int]
-    """How long a key is waited for after it has spoken, seconds; absent: 5."""
+    """Seconds to wait for a key after the prompt. Default: 5."""
     wrong_key: NotRequired[list[SayDocument]]
-    """What is said after a key that leads nowhere."""
+    """The message played after an invalid key."""
 
 
 class MintedApiKey(TypedDict):
-    """A fresh key."""
+    """A newly created API key."""
     id: str
-    """By which it is revoked."""
+    """The ID used to revoke the key."""
     key: str
-    """The key. It is shown this once and can never be read again."""
+    """The secret key. It is returned only once."""
 
 
 class MintedSecret(TypedDict):
-    """A secret that was minted."""
+    """A generated secret."""
     account: str
     key: str
     kind: str
@@ -2335,71 +2338,70 @@ class MintedSecret(TypedDict):
 
 
 class NewApiKey(TypedDict):
-    """A key to be minted."""
+    """The API key to create."""
     allowedAddresses: NotRequired[list[str]]
-    """The only addresses that it may be used from: up to 64 addresses and ranges, such as
-    `203.0.113.0/24`, `2001:db8::/32` and `198.51.100.7`. Absent or empty: from everywhere. Browser
-    tokens that it mints are not bound by them, because the pages that show those are elsewhere.
+    """Up to 64 allowed IP addresses or ranges, such as `203.0.113.0/24`, `2001:db8::/32` and
+    `198.51.100.7`. If omitted or empty, any address is allowed. The restriction does not apply to
+    browser tokens that the key creates.
     """
     label: str
-    """For people: what it is for."""
+    """A label that describes the key's purpose."""
     scopes: list[Scope]
-    """What it may do; at least one."""
+    """The key's scopes. At least one is required."""
 
 
 class NewBrowserToken(TypedDict):
-    """What a token is to allow. Every field may be left out."""
+    """Restrictions for a browser token. All fields are optional."""
     agentNo: NotRequired[str]
     """Lets the page pass the token to PhoneKit as this agent, in place of `pwd`."""
     caller: NotRequired[str]
-    """The only number that the page may call from."""
+    """The only caller number that the page can use."""
     subject: NotRequired[str]
-    """Whom it is for, such as an agent's number in your own system: all tokens of one subject see and
-    end the same conversations. Absent: nobody else's.
+    """The token's user, such as an agent ID in your system. Tokens with the same subject can read and
+    end the same conversations. If omitted, the token shares its conversations with no other.
     """
     ttlS: NotRequired[int]
-    """How long it holds, seconds: 1 to 3600, 600 where absent."""
+    """The lifetime in seconds, 1 to 3600. Default: 600."""
     userData: NotRequired[str]
-    """The `userData` of what the page dials."""
+    """The `userData` for calls placed by the page."""
 
 
 class NewCampaign(TypedDict):
-    """What a campaign says, when, how often, and what callees see."""
+    """A campaign's message, schedule, retries and caller IDs."""
     appid: str
     """The application."""
     callerIds: NotRequired[CampaignCallerIds]
-    """What callees see; absent: the application's first caller ID."""
+    """Caller ID selection. Default: the application's first caller ID."""
     caps: NotRequired[CampaignCaps]
-    """How often one callee is called, by all campaigns of the account together."""
+    """Call limits per callee, across all of the account's campaigns."""
     cdrUrl: NotRequired[str]
     """URL for result callbacks. By default, the application's current `notice_url`. In an update, omit
     it to keep it, or send an empty string to return to the default.
     """
     contents: NotRequired[list[CampaignContent]]
-    """What is said, as of a notice; `{name}` in a `content` stands for the column `name` of the
-    list.
-    Required unless `queue` is set.
+    """The message, as in a voice notification. `{name}` in a `content` is replaced by the contact
+    list's `name` column. Required unless `queue` is set.
     """
     cron: NotRequired[str]
-    """Makes it a recurring campaign: minute, hour, day of the month, month, day of the week, in the
-    zone above. Each time a run of it calls the whole list.
+    """Makes the campaign recurring: minute, hour, day of month, month and day of week, in `zone`. Each
+    run calls the whole list.
     """
     endsAt: NotRequired[str]
-    """Nobody is called at or after it; RFC 3339."""
+    """No calls are placed at or after this time (RFC 3339)."""
     finishedUrl: NotRequired[str]
-    """Where it is told once, as `campaignFinished`, that the campaign is over; absent: nowhere."""
+    """The URL that receives one `campaignFinished` callback when the campaign ends. Default: none."""
     finishkey: NotRequired[str]
-    """The key that confirms."""
+    """The confirmation key."""
     finishvoice: NotRequired[str]
-    """The voice file that is played after the confirming key."""
+    """The audio file played after the confirmation key."""
     holidays: NotRequired[list[str]]
-    """Dates in the callee's zone on which nobody is called."""
+    """Dates without calls, in the callee's time zone."""
     inheritedCdrUrl: NotRequired[str]
     """Returned while `cdrUrl` is inherited. A definition sent with the same URL in both fields inherits."""
     lang: NotRequired[str]
-    """The language of contents that name none: `zh` or `en`."""
+    """The default language of the contents: `zh` or `en`."""
     name: str
-    """For people."""
+    """A display name."""
     nationalCalendar: NotRequired[bool]
     """Follows the operator's national calendar: no calls on its holidays, and Monday's hours on its
     make-up workdays if `windows` cover Monday to Friday.
@@ -2409,50 +2411,50 @@ class NewCampaign(TypedDict):
     then an optional greeting, played once.
     """
     repeatkey: NotRequired[str]
-    """The key that asks for a replay."""
+    """The replay key."""
     retries: NotRequired[list[CampaignRetry]]
-    """When a number is called again; at most one for each kind of call."""
+    """Retry rules, at most one per outcome."""
     schedule: NotRequired[str]
     """A `schedules` resource of the account. Calls are made only while it is open, including its
     make-up workdays.
     """
     startsAt: NotRequired[str]
-    """Nobody is called before; RFC 3339."""
+    """The earliest time to place calls (RFC 3339)."""
     times: NotRequired[int]
-    """How often it is said, 1 to 3; usually 2."""
+    """The play count, 1 to 3. Default: 2."""
     userdata: NotRequired[str]
-    """What result callbacks echo where a row of the list has no `userdata` of its own."""
+    """Returned in result callbacks for rows without their own `userdata`."""
     windows: NotRequired[list[CallingWindow]]
-    """Calling hours in the callee's zone; where there are none, those that the operator allows."""
+    """Calling hours in the callee's time zone. Default: the hours that the operator allows."""
     zone: NotRequired[str]
-    """The zone of callees whose number does not tell it; absent: the account's."""
+    """The time zone used if it cannot be derived from the number. Default: the account's."""
     zones: NotRequired[list[ZoneOfPrefix]]
-    """Zones by the beginning of numbers, before those that we know."""
+    """Time zones by number prefix. They override the built-in ones."""
 
 
 class NewDoNotCall(TypedDict):
-    """A number for the list."""
+    """The number to add to the do-not-call list."""
     note: NotRequired[str]
-    """Why, for people."""
+    """A note, such as the reason."""
     number: str
-    """In any spelling."""
+    """The phone number, in any format."""
 
 
 class NewInvitation(TypedDict):
-    """Whom to invite."""
+    """The user to invite."""
     email: str
     name: NotRequired[str]
-    """For people."""
+    """A display name."""
     role: Role
-    """What they will be able to do; nothing that you are not."""
+    """The user's role. It cannot exceed your own permissions."""
 
 
 class NewPassword(TypedDict):
-    """Another password."""
+    """A password change."""
     current: str
-    """The one that you have."""
+    """The current password."""
     new: str
-    """The one that you want, 8 to 256 characters."""
+    """The new password, 8 to 256 characters."""
 
 
 # A customer to dial when an agent is free.
@@ -2479,200 +2481,197 @@ class NodeStatus(TypedDict):
     """A node."""
     isAlive: bool
     isThis: bool
-    """Whether it is the one that answers."""
+    """Whether this is the responding node."""
     leaseUntil: str
-    """Until when it may be taken for alive; renewed every second."""
+    """When the node's lease expires. It is renewed every second."""
     node: str
-    """Its number."""
+    """The node number."""
     roles: list[str]
-    """What it does: some of `api`, `calls`, `workers`."""
+    """The node's roles: any of `api`, `calls` and `workers`."""
     startedAt: NotRequired[str]
     version: NotRequired[str]
-    """Of its program."""
+    """The node's software version."""
 
 
 class NoticeAnswer(TypedDict):
     """A request with its calls."""
     callid: NotRequired[str]
-    """The call's identifier; present when a call was accepted."""
+    """The call ID. Present if a call was accepted."""
     calls: NotRequired[list[CallRecord]]
-    """Its calls, newest first."""
+    """The request's calls, newest first."""
     errorCode: NotRequired[str]
-    """Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-    catalogue is at /docs/errors.
+    """Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+    /docs/errors.
     """
     errorDetail: NotRequired[str]
-    """Addition: what exactly is wrong, where, and what was expected."""
+    """Addition: what was wrong, where, and what was expected."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     request: NotRequired[NoticeRecord]
     """The request."""
     requestid: NotRequired[str]
-    """The request's identifier."""
+    """The request ID."""
     statusCode: str
-    """`0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-    refused inside the platform; `-6` every line that may be used is down.
+    """`0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+    invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
     """
     statusmsg: str
-    """`succ`, or what is wrong in a few words."""
+    """`succ`, or a short error message."""
 
 
 class NoticeContent(TypedDict):
-    """One thing that is said."""
+    """One item of a message."""
     content: Union[str, float]
-    """`voice`: a file of the application's media library. `time`: `YYYY-MM-DD`, `YYYY-MM-DD HH:mm:ss`
-    or `HH:mm`. `money`: an amount in yuan with at most 2 decimals. `number`: a cardinal. `digits`:
-    digits and letters, one by one.
+    """`voice`: an audio file in the application's media library. `time`: `YYYY-MM-DD`,
+    `YYYY-MM-DD HH:mm:ss` or `HH:mm`. `money`: an amount in yuan with at most 2 decimals. `number`:
+    a cardinal number. `digits`: digits and letters, read one by one.
     """
     lang: NotRequired[Lang]
-    """Addition: the language that it is spoken in."""
+    """Addition: the language of this item."""
     type: ContentType
-    """What `content` is."""
+    """The type of `content`."""
 
 
-# A request that was accepted.
+# An accepted request.
 NoticeRecord = TypedDict(
     "NoticeRecord",
     {
-        # The SoftVersion of the path that it came on.
+        # The SoftVersion in the request path.
         "apiVersion": 'str',
         "appid": 'str',
         # When it was accepted.
         "createtime": 'str',
-        # The line number that the request asked for.
+        # The requested caller ID.
         "from": 'str',
         "requestid": 'str',
         # `accepted`, `expanding`, `cancelled` or `finished`.
         "state": 'str',
-        # As the request gave it.
+        # The `to` value from the request.
         "to": 'str',
         "userdata": 'str',
     },
 )
 
 
-# A voice notice to one number. Every scalar may be written as a string or a number; unknown fields
-# are passed over.
+# A voice notification to one number. Scalar values can be strings or numbers. Unknown fields are
+# ignored.
 NoticeRequest = TypedDict(
     "NoticeRequest",
     {
-        # The application's number.
+        # The application ID.
         "appid": 'Union[str, float]',
-        # Addition: where the result callback goes, instead of the application's address.
+        # Addition: the result callback URL. Overrides the application's.
         "cdrUrl": 'NotRequired[Union[str, float]]',
-        # What is said, in order.
+        # The items to play, in order.
         "contents": 'list[NoticeContent]',
         # Addition: an extension, sent as DTMF one second after the answer and before the contents. 1 to 32
         # of `0`-`9`, `*` and `#`; each comma adds a pause of one second.
         "extension": 'NotRequired[Union[str, float]]',
-        # The key by which the listener confirms. Wins over `repeatkey`.
+        # The confirmation key. Takes precedence over `repeatkey`.
         "finishkey": 'NotRequired[Union[str, int]]',
-        # A file of the application's media library that is played after `finishkey`.
+        # An audio file from the application's media library, played after `finishkey`.
         "finishvoice": 'NotRequired[Union[str, float]]',
-        # The line number that the callee sees. Absent: the account's first one that the application
-        # may show.
+        # The caller ID. Default: the application's first allowed caller ID.
         "from": 'NotRequired[Union[str, float]]',
         # Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`.
         "fromPool": 'NotRequired[Union[str, float]]',
-        # Addition: the language of contents that name none.
+        # Addition: the default language of the contents.
         "lang": 'NotRequired[Lang]',
-        # The key by which the listener hears it again; 10 plays in all at most.
+        # The replay key. The message plays at most 10 times in total.
         "repeatkey": 'NotRequired[Union[str, int]]',
-        # Addition: as `cdrUrl`, for status callbacks.
+        # Addition: the status callback URL. Overrides the application's.
         "statusUrl": 'NotRequired[Union[str, float]]',
-        # How often the contents are played unasked.
+        # The play count, excluding replays that the listener requests.
         "times": 'NotRequired[Union[Literal["1", "2", "3"], int]]',
-        # The number to call: a mobile number, or a landline with its area code. Also taken: +86, 0086
-        # or 86 in front, spaces, hyphens, parentheses.
+        # The number to call: a mobile, or a landline with area code. A +86, 0086 or 86 prefix, spaces,
+        # hyphens and parentheses are accepted.
         "to": 'Union[str, float]',
-        # Your own text, at most 4 KiB of UTF-8; comes back in the result callback.
+        # Your own data, returned in the result callback. At most 4 KiB of UTF-8.
         "userdata": 'NotRequired[Union[str, float]]',
     },
 )
 
 
-# Hours of some days of the week.
+# A time range on given days of the week.
 OpenHoursDocument = TypedDict(
     "OpenHoursDocument",
     {
-        # The days; absent: every day.
+        # The days of the week. Default: every day.
         "days": 'NotRequired[list[Literal["mon", "tue", "wed", "thu", "fri", "sat", "sun"]]]',
         # `HH:MM`
         "from": 'str',
-        # `HH:MM`, later than `from`, up to `24:00`: a night shift is two rows.
+        # `HH:MM`, later than `from`, up to `24:00`. Use two entries for an overnight range.
         "to": 'str',
     },
 )
 
 
 class Overview(TypedDict):
-    """How the account's calls go."""
+    """An overview of the account's calls."""
     callbacks: CallbackHealth
     hours: list[CallHour]
-    """The hours that were asked for, oldest first, the present one last. They are those of the account's
-    zone.
-    """
+    """The requested hours in the account's time zone, oldest first, ending with the current hour."""
     lately: list[FailedConversation]
-    """The conversations that failed last, the latest first."""
+    """Recently failed conversations, newest first."""
     live: LiveLoad
     today: CallDay
 
 
 class OwnPassword(TypedDict):
-    """Your password once more."""
+    """A password confirmation."""
     password: str
 
 
 class PasswordReset(TypedDict):
-    """A link to set another password."""
+    """A password reset link."""
     expiresAt: str
     url: str
-    """For this user only. It is shown this once."""
+    """The link, for this user only. It is returned only once."""
 
 
 class PlannedHour(TypedDict):
-    """Numbers whose time begins within one hour."""
+    """Numbers that become due within one hour."""
     at: str
-    """The hour's beginning."""
+    """The start of the hour."""
     numbers: int
 
 
 class PlannedNumber(TypedDict):
-    """What would become of one number."""
+    """The dry-run result for one number."""
     at: NotRequired[str]
-    """Not before."""
+    """The earliest call time."""
     because: NotRequired[str]
-    """The same in words."""
+    """A description of the rule."""
     callerId: NotRequired[str]
-    """What it would see."""
+    """The caller ID that would be used."""
     fate: str
     """`called`, `later`, `never` or `refused`."""
     number: str
-    """National form."""
+    """The number in national format."""
     rule: NotRequired[str]
-    """The rule that decides."""
+    """The deciding rule."""
 
 
 class PlayStepDocument(TypedDict):
-    """Says something."""
+    """Plays a message."""
     next: str
-    """The step after it."""
+    """The next step."""
     say: list[SayDocument]
-    """What is said."""
+    """The message to play."""
 
 
 class Policy(TypedDict):
-    """The limits and usual values in force."""
+    """The effective limits and defaults."""
     rules: list[PolicyRule]
 
 
 class PolicyRule(TypedDict):
-    """One of them."""
+    """A limit or default."""
     name: str
-    """As documents and settings call it, with its unit: `max_calls`, `ring_ms`."""
+    """The setting's name, including its unit, such as `max_calls` or `ring_ms`."""
     setBy: PolicySource
     value: NotRequired[Any]
-    """A number or a text; absent: there is no such limit."""
+    """A number or string. Absent if there is no limit."""
 
 
 class PreviewColumn(TypedDict):
@@ -2686,62 +2685,62 @@ class PreviewColumn(TypedDict):
 class PreviewRow(TypedDict):
     """A number of a file."""
     number: str
-    """National form."""
+    """The number in national format."""
     texts: list[str]
-    """For a campaign, each content as it is spoken, or its voice file's name. For the do-not-call list,
-    the note.
+    """For a campaign, each content as it is spoken, or its audio file's name. For the do-not-call
+    list, the note.
     """
 
 
 class Problem(TypedDict):
-    """RFC 9457."""
+    """An error response (RFC 9457)."""
     code: str
-    """The code's stable name."""
+    """The stable error name."""
     detail: NotRequired[str]
-    """What exactly is wrong and what was expected."""
+    """What was wrong and what was expected."""
     docs: NotRequired[str]
-    """The page that says what to do."""
+    """The page that explains how to fix the error."""
     errorCode: str
-    """The code's five digits."""
+    """The five-digit error code."""
     field: NotRequired[str]
-    """The parameter or field that is wrong."""
+    """The invalid parameter or field."""
     requestId: str
-    """Names this exchange in the operator's log."""
+    """Identifies this request in the operator's log."""
     status: int
     """The HTTP status."""
     title: str
-    """What is wrong, as the catalogue says it."""
+    """The error's title: in Chinese if `Accept-Language` prefers it, otherwise in English."""
     type: str
-    """Where the catalogue explains it."""
+    """The error's URL in the error catalogue."""
 
 
 class PromptPack(TypedDict):
-    """The recordings of one language, of which numbers, money, dates and times are put together."""
+    """One language's audio clips for speaking numbers, amounts, dates and times."""
     lang: str
     """`zh` or `en`."""
     licence: str
-    """Under what licence; may be empty."""
+    """The licence. May be empty."""
     phrases: list[str]
-    """Its whole sentences."""
+    """The pack's complete sentences."""
     source: str
-    """Its name and version."""
+    """The pack's name and version."""
     voice: str
-    """Who speaks; may be empty."""
+    """The speaker. May be empty."""
     warnings: list[str]
-    """What its maker should know."""
+    """Warnings for the pack's author."""
 
 
 class PromptPacks(TypedDict):
-    """The voices in force."""
+    """The active prompt packs."""
     promptPacks: list[PromptPack]
 
 
 class Provider(TypedDict):
-    """A way to sign in besides a password."""
+    """A single sign-on provider."""
     name: str
     """For `/api/v1/oidc/{name}/start`."""
     title: str
-    """For the button."""
+    """The label of the sign-in button."""
 
 
 class QueueCall(TypedDict):
@@ -2753,11 +2752,11 @@ class QueueCall(TypedDict):
     queue: str
     """The queue."""
     queuedAt: str
-    """Its place in the queue, RFC 3339."""
+    """The time that determines its queue position (RFC 3339)."""
     to: str
     """The customer's number."""
     tries: int
-    """How often it was dialled."""
+    """The number of dial attempts."""
 
 
 class QueueCalls(TypedDict):
@@ -2767,59 +2766,59 @@ class QueueCalls(TypedDict):
 
 
 class QueueDocument(TypedDict):
-    """Where callers wait for an agent. Who takes its calls stands with the agents."""
+    """A queue where callers wait for an agent. Membership is set on each agent."""
     agent_hears: NotRequired[list[SayDocument]]
-    """What the agent hears before he is connected, so that he knows what for."""
+    """The message played to the agent before the call is connected."""
     announcements: NotRequired[list[AnnouncementDocument]]
-    """What is said in between."""
+    """Announcements played during the wait."""
     any_skill_after_s: NotRequired[int]
-    """After how long any agent of the queue will do, whatever he knows, seconds; absent: never."""
+    """Seconds of waiting after which skill requirements are dropped. Default: never."""
     application: NotRequired[str]
-    """In whose media library its recordings lie; needed where it names one."""
+    """The application whose media library has the audio files. Required if the flow plays any."""
     call_back: NotRequired[CallBackDocument]
-    """Offers to call back instead of waiting on; absent: no offer."""
+    """Offers waiting callers a call-back. Default: no offer."""
     dispositions: NotRequired[list[str]]
-    """What an agent can say of how a call went; absent: he is not asked."""
+    """The dispositions that agents can assign to a call. Default: none."""
     max_wait_s: NotRequired[int]
-    """How long somebody waits at most, seconds; then he goes to `when_late`. Absent: no limit."""
+    """Maximum wait in seconds, after which the caller goes to `when_late`. Default: no limit."""
     max_waiting: NotRequired[int]
-    """Callers who wait at once; one more goes to `when_full`. Absent: no limit."""
+    """Maximum waiting callers. Further callers go to `when_full`. Default: no limit."""
     music: NotRequired[str]
-    """What they hear while they wait: a recording, over and over; absent: a ringing tone."""
+    """The hold music, played in a loop. Default: a ringback tone."""
     name: str
-    """Its name."""
+    """The name."""
     pause_after_missed: NotRequired[int]
-    """After so many calls that an agent did not answer he is paused; absent: 1."""
+    """The number of missed calls after which an agent is paused. Default: 1."""
     priority: NotRequired[int]
-    """Where an agent takes calls of several queues: those of the higher number first; absent: 5."""
+    """The queue's priority for agents in several queues; higher goes first. Default: 5."""
     record: NotRequired[bool]
-    """Whether calls are recorded; absent: yes."""
+    """Whether to record calls. Default: true."""
     ring_s: NotRequired[int]
-    """How long an agent's telephone rings before the next one is asked, seconds; absent: 20."""
+    """Seconds to ring an agent before trying the next. Default: 20."""
     same_agent_days: NotRequired[int]
-    """Whoever talked to an agent so many days ago or less gets the same one, if he is free; absent: whoever is free."""
+    """Routes a caller to the agent they spoke to within this many days, if that agent is free. Default: any free agent."""
     schedule: NotRequired[str]
-    """When it takes calls; absent: always."""
+    """The schedule during which the queue is open. Default: always open."""
     service_level: NotRequired[ServiceLevelDocument]
-    """What it is measured by; absent: 80 % within 20 s."""
+    """The service-level target. Default: 80% within 20 seconds."""
     skills: NotRequired[dict[str, int]]
-    """What an agent has to know, each with how well at least."""
+    """Required skills and minimum levels."""
     strategy: NotRequired[Literal["longest_idle", "round_robin", "fewest_calls", "best_skilled", "ring_all"]]
-    """Whom it asks first among those who are free; absent: who has been idle for longest."""
+    """The routing strategy among free agents. Default: longest idle."""
     title: NotRequired[str]
-    """For people."""
+    """A display name."""
     welcome: NotRequired[list[SayDocument]]
-    """What callers hear first, before they wait."""
+    """The greeting played before the wait."""
     when_closed: NotRequired[DestinationDocument]
-    """Where callers go outside of the schedule; absent: they are told and hung up on."""
+    """The destination outside the schedule. Default: play a message and hang up."""
     when_full: NotRequired[DestinationDocument]
-    """Where callers go whom it cannot take; absent: they are told and hung up on."""
+    """The destination when the queue is full. Default: play a message and hang up."""
     when_late: NotRequired[DestinationDocument]
-    """Where callers go who have waited too long; absent: they are told and hung up on."""
+    """The destination after the maximum wait. Default: play a message and hang up."""
     when_nobody: NotRequired[DestinationDocument]
-    """Where callers go while no agent of the queue is on duty; absent: they wait."""
+    """The destination when no agent is on duty. Default: keep waiting."""
     wrap_up_s: NotRequired[int]
-    """How long an agent has for the rest of the work after a call before the next one comes, seconds; absent: 0."""
+    """Wrap-up time after each call, in seconds. Default: 0."""
 
 
 class QueueInterval(TypedDict):
@@ -2870,19 +2869,19 @@ class QueueReport(TypedDict):
 class QueueResource(TypedDict):
     document: QueueDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class QueueResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[QueueResource]
 
 
@@ -2907,15 +2906,15 @@ class QueueState(TypedDict):
 
 
 class QueueStepDocument(TypedDict):
-    """Lets the caller wait for an agent."""
+    """Puts the caller in a queue."""
     otherwise: NotRequired[str]
-    """The step where the queue gives the caller up, instead of where the queue would send him."""
+    """The next step on queue overflow. Overrides the queue's own destinations."""
     priority: NotRequired[int]
-    """Before others in the queue: the higher number first; absent: 5."""
+    """The call's priority in the queue; higher goes first. Default: 5."""
     queue: str
     """The queue."""
     skills: NotRequired[dict[str, int]]
-    """What the agent has to know besides what the queue asks for, each with how well at least."""
+    """Required skills and minimum levels, in addition to the queue's."""
 
 
 class QueueSummary(TypedDict):
@@ -2934,7 +2933,7 @@ class QueueSummary(TypedDict):
 
 class QueueWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: QueueResource
 
 
@@ -2947,237 +2946,235 @@ class Recording(TypedDict):
     deletedAt: NotRequired[str]
     durationMs: int
     failure: NotRequired[str]
-    """What went wrong."""
+    """The failure reason."""
     lostMs: int
-    """What could not be written in time, and is silent in it."""
+    """Milliseconds of audio that could not be written in time and were replaced by silence."""
     octets: int
-    """The file's length."""
+    """The file size, in bytes."""
     readyAt: NotRequired[str]
     recordingId: str
     state: str
-    """`writing`, `ready`, `failed` (there is no file of it) or `deleted`."""
+    """`writing`, `ready`, `failed` (no file) or `deleted`."""
     url: NotRequired[str]
-    """A fresh link for whoever has no credentials; it expires."""
+    """A new, expiring download link that needs no credentials."""
 
 
 class RecordingPage(TypedDict):
     """A page of recordings."""
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     recordings: list[Recording]
     """Newest first."""
 
 
 class RecoveryCodes(TypedDict):
-    """For the day when the app is lost."""
+    """Recovery codes, for use if the authenticator app is lost."""
     recoveryCodes: list[str]
-    """Each is good once in the place of a code. They are shown this once."""
+    """Single-use replacements for a two-factor code. They are returned only once."""
 
 
 class RejectedLine(TypedDict):
-    """A line that was passed over."""
+    """A rejected line."""
     line: int
-    """From 1."""
+    """The line number, from 1."""
     reason: str
 
 
 class ReportHour(TypedDict):
     """The calls of one hour."""
     answered: int
-    """Confirmed ones too."""
+    """Answered calls, including confirmed ones."""
     at: str
-    """The hour's beginning."""
+    """The start of the hour."""
     calls: int
     confirmed: int
     talkS: int
 
 
 class ResendRequest(TypedDict):
-    """Which deliveries are to be sent again. Conditions are joined by "and"; `since` or `conversationId`
-    must be given.
-    """
+    """The deliveries to resend. Filters are combined with AND. `since` or `conversationId` is required."""
     conversationId: NotRequired[str]
-    """Only those of this conversation."""
+    """Filter by conversation."""
     failing: NotRequired[bool]
     """If true, only failing callbacks. With the state `pending`, those that are being retried."""
     since: NotRequired[str]
-    """Caused at this time or later (RFC 3339)."""
+    """Created at or after this time (RFC 3339)."""
     state: NotRequired[DeliveryState]
-    """Only those in this state. By default, all failing callbacks."""
+    """Filter by state. Default: all failing callbacks."""
     until: NotRequired[str]
-    """Caused before this time (RFC 3339)."""
+    """Created before this time (RFC 3339)."""
 
 
 class Resent(TypedDict):
-    """What was done."""
+    """The result of a resend."""
     resent: int
-    """How many deliveries are due now."""
+    """The number of deliveries queued."""
 
 
 class ResourceChanges(TypedDict):
     changes: list[dict[str, Any]]
     problems: list[str]
-    """What stands in the way: as long as there is one, nothing can be changed."""
+    """Problems that must be fixed before any change can be applied."""
 
 
 class RestDocument(TypedDict):
-    """A caller ID rests when fewer than `below_percent` of its last `over_calls` calls were answered."""
+    """Suspends a caller ID when fewer than `below_percent` of its last `over_calls` calls were answered."""
     below_percent: int
-    """Percent."""
+    """A percentage."""
     over_calls: int
-    """With fewer calls it is not judged."""
+    """The number of calls required before the rate is evaluated."""
     rest_min: int
-    """So long, minutes; then it is judged anew."""
+    """The suspension time in minutes, after which the rate is evaluated again."""
 
 
 class RotatedSecret(TypedDict):
-    """A fresh signing secret."""
+    """A new signing secret."""
     secret: str
-    """`whsec_` and base64 (Standard Webhooks). It is shown this once and can never be read again."""
+    """`whsec_` followed by Base64 (Standard Webhooks). It is returned only once."""
 
 
 class RotatedToken(TypedDict):
-    """A fresh token."""
+    """A new token."""
     token: str
-    """The AccountToken. It is shown this once and can never be read again."""
+    """The AccountToken. It is returned only once."""
 
 
 class RouteDocument(TypedDict):
-    """Which trunks carry calls to the numbers that begin with a prefix; the platform's own."""
+    """A platform-wide route, which selects trunks by number prefix."""
     prefix: str
-    """The beginning of the numbers: `+86139`, `0086139` and `139` are the same; its name among the routes."""
+    """The number prefix, which also identifies the route. `+86139`, `0086139` and `139` are equivalent."""
     trunks: list[str]
-    """The trunks, in the order in which they are tried; of them a call takes those that carry its caller ID."""
+    """The trunks in failover order. A call uses only those that carry its caller ID."""
 
 
 class RouteResource(TypedDict):
     document: RouteDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class RouteResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[RouteResource]
 
 
 class RouteWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: RouteResource
 
 
 class SayDocument(TypedDict):
-    """One item of what a caller hears, as in the `contents` of a notice."""
+    """One item of a message, as in a notification's `contents`."""
     content: str
-    """What is said; of a `voice` the file in the application's media library. `{name}` stands for what is known of the call under that name."""
+    """The value to speak, or for `voice` an audio file in the application's media library. `{name}` is replaced by that call variable."""
     lang: NotRequired[Literal["zh", "en"]]
-    """`zh` or `en`; absent: `zh`."""
+    """`zh` or `en`. Default: `zh`."""
     type: str
     """`voice`, `time`, `money`, `number` or `digits`."""
 
 
 class ScheduleDocument(TypedDict):
-    """When somebody is there: business hours, holidays, and working days that make up for them."""
+    """Business hours, holidays and make-up workdays."""
     hours: list[OpenHoursDocument]
-    """The usual week. A day without hours is closed."""
+    """Weekly hours. A day without hours is closed."""
     name: str
-    """Its name."""
+    """The name."""
     national_calendar: NotRequired[bool]
     """Follows the operator's national calendar: closed on its holidays, and open with Monday's hours on its make-up workdays. `special_days` take precedence."""
     special_days: NotRequired[list[SpecialDaysDocument]]
-    """Dates on which the usual week does not hold. Of two that hold a date the first one counts."""
+    """Dates that override the weekly hours. The first matching entry applies."""
     title: NotRequired[str]
-    """For people."""
+    """A display name."""
     zone: NotRequired[str]
-    """The zone of its hours and dates; absent: the account's."""
+    """The time zone of the hours and dates. Default: the account's."""
 
 
 class ScheduleResource(TypedDict):
     document: ScheduleDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class ScheduleResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[ScheduleResource]
 
 
 class ScheduleWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: ScheduleResource
 
 
 class SecondFactor(TypedDict):
-    """A second factor that waits for its first code."""
+    """A two-factor setup that awaits confirmation."""
     secret: str
-    """For an authenticator app that takes it by hand."""
+    """The secret, for manual entry in an authenticator app."""
     uri: str
-    """For a QR code."""
+    """The URI to show as a QR code."""
 
 
 class ServiceLevelDocument(TypedDict):
-    """So many percent of the callers are to be answered within so many seconds."""
+    """The target percentage of calls to answer within a given time."""
     percent: int
-    """Percent."""
+    """A percentage."""
     within_s: int
-    """Seconds."""
+    """The time in seconds."""
 
 
 class Session(TypedDict):
     """A session."""
     address: str
-    """From where the user signed in."""
+    """The IP address at sign-in."""
     createdAt: str
     current: bool
-    """Whether it is the one that asks."""
+    """Whether this is the current session."""
     expiresAt: str
-    """When it ends if nobody goes on with it."""
+    """When the session expires unless it is refreshed."""
     id: str
     lastUsedAt: str
-    """When it was refreshed the last time."""
+    """When the session was last refreshed."""
     userAgent: str
-    """With which program."""
+    """The browser's user agent."""
 
 
 class SessionIntervalsDocument(TypedDict):
-    """What is offered."""
+    """The session timer values to offer."""
     interval_s: NotRequired[int]
-    """How long a call may go without a refresh, seconds."""
+    """The session interval, in seconds."""
     min_s: NotRequired[int]
-    """The shortest interval that the peer may ask of us, seconds."""
+    """The minimum session interval accepted from the peer, in seconds."""
     refresher: NotRequired[Literal["us", "peer"]]
-    """Who refreshes; absent: as the peer likes."""
+    """The side that refreshes the session. Default: the peer chooses."""
 
 
 class SessionList(TypedDict):
     sessions: list[Session]
-    """Those that are not over, the newest first."""
+    """Active sessions, newest first."""
 
 
 class SignInOptions(TypedDict):
-    """How one can sign in here."""
+    """The available sign-in options."""
     mail: bool
-    """Whether invitations and links to set another password are sent by mail, and who forgot theirs can
-    ask for one. Where they are not, whoever makes a link hands it over.
+    """Whether invitations and password reset links are emailed, and users can request a reset. If
+    false, a link's creator must pass it on.
     """
     oidc: list[Provider]
 
@@ -3185,16 +3182,16 @@ class SignInOptions(TypedDict):
 class SignedIn(TypedDict):
     """A signed-in user."""
     accessToken: str
-    """For `Authorization: Bearer`, ten minutes long."""
+    """The token for `Authorization: Bearer`. Valid for ten minutes."""
     expiresAt: str
-    """Until when it holds; refresh the session before."""
+    """The expiry time. Refresh the session before then."""
     me: Me
 
 
 class SipLeg(TypedDict):
-    """One call, as far as there are messages of it."""
+    """A call in a SIP trace."""
     attempts: list[int]
-    """Counted from 0: one for each trunk tried."""
+    """The attempt numbers, from 0, with one per trunk tried."""
     callId: str
 
 
@@ -3202,93 +3199,93 @@ class SipMessage(TypedDict):
     """One SIP message. Its credentials are removed."""
     at: str
     attempt: int
-    """Which try of it, from 0."""
+    """The attempt number, from 0."""
     cseq: str
     direction: MessageDirection
     leg: str
-    """The call."""
+    """The call ID."""
     local: str
-    """Our address."""
+    """The platform's address."""
     method: NotRequired[str]
-    """Of a request."""
+    """The method, for a request."""
     remote: str
-    """The carrier's."""
+    """The carrier's address."""
     repeated: bool
-    """The same bytes went the same way before."""
+    """Whether the message is a retransmission."""
     startLine: str
     status: NotRequired[int]
-    """Of a response."""
+    """The status code, for a response."""
     text: str
-    """The whole message."""
+    """The full message."""
     transport: str
     """`udp`, `tcp` or `tls`."""
 
 
-# One date or several in a row.
+# A date or date range.
 SpecialDaysDocument = TypedDict(
     "SpecialDaysDocument",
     {
         # The first date, `YYYY-MM-DD`.
         "from": 'str',
-        # The hours on these dates; absent: closed, a holiday.
+        # The hours on these dates. Default: closed.
         "hours": 'NotRequired[list[HoursDocument]]',
-        # For people: `Spring Festival`.
+        # A display name, such as `Spring Festival`.
         "title": 'NotRequired[str]',
-        # The last date; absent: the same.
+        # The last date. Default: the first date.
         "to": 'NotRequired[str]',
     },
 )
 
 
 class StepDocument(TypedDict):
-    """A step: exactly one of these."""
+    """A step. Set exactly one field."""
     ask: NotRequired[AskStepDocument]
-    """Asks the customer's own program."""
+    """Sends an HTTP request to your backend."""
     choose: NotRequired[ChooseStepDocument]
-    """Parts calls by what is known of them."""
+    """Branches on a call variable."""
     collect: NotRequired[CollectStepDocument]
-    """Takes digits of the caller: a customer's number, a postal code."""
+    """Collects digits, such as a customer number or postal code."""
     hang_up: NotRequired[HangUpStepDocument]
     """Ends the call."""
     hours: NotRequired[HoursStepDocument]
-    """Parts business hours from the rest."""
+    """Branches on business hours."""
     menu: NotRequired[MenuStepDocument]
-    """Lets the caller choose by a key."""
+    """Lets the caller choose an option by key."""
     play: NotRequired[PlayStepDocument]
-    """Says something."""
+    """Plays a message."""
     queue: NotRequired[QueueStepDocument]
-    """Lets the caller wait for an agent."""
+    """Puts the caller in a queue."""
     transfer: NotRequired[TransferStepDocument]
-    """Passes the call on."""
+    """Transfers the call."""
     voicemail: NotRequired[VoicemailStepDocument]
-    """Takes a message."""
+    """Records a voicemail."""
 
 
 class SystemStatus(TypedDict):
-    """How the platform stands."""
+    """The platform's status."""
     callsNow: int
-    """Calls that were dialled and are not over, on all nodes."""
+    """Active calls on all nodes."""
     config: ConfigStatus
     database: DatabaseStatus
     disk: NotRequired[DiskStatus]
-    """Of this node's data folder."""
+    """The disk that holds this node's data folder."""
     nodes: list[NodeStatus]
     version: str
-    """Of this node's program."""
+    """This node's software version."""
 
 
 class TimelineEvent(TypedDict):
-    """One thing that happened."""
+    """A timeline event."""
     at: str
     detail: Any
-    """What else is known of it; depends on `kind`."""
+    """Event details, which depend on `kind`."""
     kind: str
-    """What happened: `accepted`, `dialling`, `ringing`, `answered`, `key_pressed`, …"""
+    """The event type: `accepted`, `dialling`, `ringing`, `answered`, `key_pressed`, …"""
     seq: int
-    """Its place in the conversation, from 0."""
+    """The position in the conversation, from 0."""
 
 
-# What a timeline is of.
+# A summary of the conversation.
 TimelineHead = TypedDict(
     "TimelineHead",
     {
@@ -3299,18 +3296,18 @@ TimelineHead = TypedDict(
         "id": 'str',
         # `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
         "kind": 'str',
-        # Why it failed.
+        # The failure reason.
         "reason": 'NotRequired[Bilingual]',
         "requestId": 'str',
-        # Once it is over: `answered` or `failed`.
+        # `answered` or `failed`, once the conversation has ended.
         "result": 'NotRequired[str]',
         # When its request was accepted.
         "startedAt": 'str',
         # `queued`, `dialing`, `ringing`, `answered` or `ended`.
         "state": 'str',
-        # Of a click the callee, else whoever is called.
+        # The called number. For click-to-call, the callee.
         "to": 'str',
-        # The request's own text.
+        # The request's user data.
         "userData": 'NotRequired[str]',
     },
 )
@@ -3324,16 +3321,16 @@ class TimelineLeg(TypedDict):
     callId: str
     endedAt: NotRequired[str]
     leg: int
-    """Its place in the conversation, from 0."""
+    """The position in the conversation, from 0."""
     line: NotRequired[str]
     """The caller ID shown; on an incoming leg, the caller's number."""
     number: str
     outcome: NotRequired[str]
-    """Once it is over: `completed`, `no-answer`, `time-out` or `failed`."""
+    """`completed`, `no-answer`, `time-out` or `failed`, once the leg has ended."""
     party: str
     """`caller`, `callee` or `third_party`."""
     quality: NotRequired[MediaQuality]
-    """What its media were like, once it is over and where any flowed."""
+    """Media quality, once the leg has ended and if it had media."""
     queue: NotRequired[str]
     """The queue that the call came through."""
     reason: NotRequired[Bilingual]
@@ -3349,235 +3346,233 @@ class TimelineLeg(TypedDict):
     state: str
     """`queued`, `dialing`, `ringing`, `answered` or `ended`."""
     trunk: NotRequired[str]
-    """The one that it was last dialled on."""
+    """The last trunk used."""
 
 
 class TlsDocument(TypedDict):
-    """What is believed instead of the system's authorities: `ca…` or `fingerprint`, not both."""
+    """Certificates to trust instead of the system trust store. Set either `ca…` or `fingerprint`."""
     ca: NotRequired[str]
-    """Certificates of authorities, PEM."""
+    """CA certificates in PEM format."""
     fingerprint: NotRequired[str]
-    """The SHA-256 fingerprint of the one certificate that is believed, whatever it says."""
+    """The SHA-256 fingerprint of the only trusted certificate. Its contents are not checked."""
 
 
 class TransferStepDocument(TypedDict):
-    """Passes the call on."""
+    """Transfers the call."""
     otherwise: NotRequired[str]
-    """The step where nobody answers; absent: the call ends."""
+    """The next step if there is no answer. Default: hang up."""
     ring_s: NotRequired[int]
-    """How long it rings there, seconds; absent: 30."""
+    """The ring timeout, in seconds. Default: 30."""
     to: DestinationDocument
-    """Where it goes."""
+    """The destination."""
 
 
 class Trunk(TypedDict):
-    """A carrier peer, as this node sees it."""
+    """A trunk, as seen by this node."""
     address: str
-    """Host and port, `host` alone where the port comes from SRV records."""
+    """The host and port, or only the host if the port comes from SRV records."""
     counts: TrunkCounts
     detail: NotRequired[str]
-    """What the trunk said, or what stood in the way."""
+    """The carrier's response or the local error."""
     drainedBy: NotRequired[str]
-    """Who began to drain it."""
+    """Who started the drain."""
     draining: bool
-    """Whether it gets no new calls until it is resumed."""
+    """Whether the trunk is draining. It gets no new calls until resumed."""
     drainingSince: NotRequired[str]
     enabled: bool
     lastMessages: NotRequired[list[TrunkMessage]]
-    """What was last said outside of calls (REGISTER, OPTIONS), oldest first; not in lists."""
+    """Recent REGISTER and OPTIONS messages, oldest first. Omitted in lists."""
     load: TrunkLoad
     name: str
     node: str
-    """The node that sees it so."""
+    """The node that reports this state."""
     probe: NotRequired[TrunkProbe]
-    """Where it is asked for signs of life."""
+    """The OPTIONS status, if probing is enabled."""
     registration: NotRequired[TrunkRegistration]
-    """Where it registers us."""
+    """The registration status, if the trunk uses registration."""
     since: NotRequired[str]
-    """Since when; absent where it is disabled."""
+    """When the trunk entered this state. Absent if it is disabled."""
     state: TrunkState
     transport: str
     """`udp`, `tcp` or `tls`."""
     until: NotRequired[str]
-    """When a call is risked again at the latest, where it is down and that is known."""
+    """If the trunk is down, the latest time at which a call is tried again, if known."""
     why: NotRequired[str]
-    """`not_registered`, `options_silent`, `calls_refused` or `calls_silent`, where it is down."""
+    """Why the trunk is down: `not_registered`, `options_silent`, `calls_refused` or `calls_silent`."""
 
 
 class TrunkCounts(TypedDict):
-    """What became of a trunk's calls since this node was started."""
+    """A trunk's call counters since this node started."""
     answered: int
     asr: NotRequired[float]
-    """Answer-seizure ratio: answered calls among those answered or failed, 0 to 1."""
+    """The answer-seizure ratio: answered calls divided by answered and failed calls, 0 to 1."""
     dialled: int
     failedByCode: dict[str, int]
-    """Calls that ended without an answer, by SIP status or by the way in which they ended: the ten
-    most frequent.
-    """
+    """Unanswered calls by SIP status or end reason, for the ten most frequent."""
     failedOver: int
-    """Calls that were tried again over the next trunk."""
+    """Calls that failed over to the next trunk."""
     skipped: int
-    """Calls that went past it while it was down or being drained."""
+    """Calls that skipped the trunk while it was down or draining."""
 
 
 class TrunkDocument(TypedDict):
-    """A carrier peer. Only `name` and `uri` must be given."""
+    """A SIP trunk to a carrier. Only `name` and `uri` are required."""
     accept_from: NotRequired[list[str]]
     """Further addresses or CIDR ranges that may send inbound calls, besides `uri`."""
     caller_format: NotRequired[Union[Literal["national", "e164"], dict[str, Any]]]
     """The form of the caller ID, with the values of `number_format`. Default: `e164` if `number_format` is, otherwise `national`."""
     codecs: NotRequired[list[Literal["pcma", "pcmu"]]]
-    """Codecs to offer, best first; absent: pcma, pcmu."""
+    """Codecs to offer, in order of preference. Default: pcma, pcmu."""
     domain: NotRequired[str]
     """The SIP domain in the Request-URI, To and the registration, as IMS lines need it. It is never resolved: messages go to `uri`."""
     enabled: NotRequired[bool]
-    """Whether calls may take it; absent: yes."""
+    """Whether calls can use the trunk. Default: true."""
     from_domain: NotRequired[str]
     """The domain of From and of the identity header. Default: `domain`, otherwise our address."""
     from_user: NotRequired[str]
     """The From user, in place of the caller ID. The identity header keeps the caller ID."""
     home_area: NotRequired[str]
-    """The area code (`010`) outside of which mobiles are dialled with a 0 in front."""
+    """The trunk's area code, such as `010`. Mobiles from other areas are dialled with a leading 0."""
     identity: NotRequired[Literal["none", "p_asserted_identity", "remote_party_id"]]
-    """The header that carries the caller's number besides From; absent: P-Asserted-Identity."""
+    """The header that carries the caller ID in addition to From. Default: P-Asserted-Identity."""
     max_calls: NotRequired[int]
-    """Calls at once; absent: no limit."""
+    """Maximum concurrent calls. Default: no limit."""
     max_cps: NotRequired[int]
-    """New calls a second; absent: no limit."""
+    """Maximum new calls per second. Default: no limit."""
     media_from: NotRequired[list[str]]
     """Addresses or CIDR ranges that may send media, besides those of the SDP and the trunk."""
     name: str
-    """Its name, by which caller IDs refer to it."""
+    """The name that caller IDs refer to."""
     number_format: NotRequired[Union[Literal["national", "e164"], dict[str, Any]]]
-    """How it wants numbers; absent: plain national."""
+    """The number format that the carrier expects. Default: national."""
     password: NotRequired[Union[str, dict[str, Any]]]
-    """The digest password; stored sealed."""
+    """The digest authentication password, stored encrypted."""
     probe_s: NotRequired[int]
-    """How often it is asked for a sign of life by OPTIONS, seconds, 0 for never; absent: 30."""
+    """The OPTIONS interval, in seconds; 0 disables it. Default: 30."""
     register: NotRequired[bool]
-    """Whether we register with it; absent: no."""
+    """Whether to register with the carrier. Default: false."""
     register_expires_s: NotRequired[int]
-    """How long a registration shall hold, seconds; absent: an hour. The registrar may say otherwise."""
+    """The requested registration expiry, in seconds. The registrar can override it. Default: 3600."""
     register_user: NotRequired[str]
-    """The user part of the address that is registered; absent: `username`."""
+    """The user part of the registered address. Default: `username`."""
     relatch: NotRequired[bool]
     """Follows media whose source changes without a re-INVITE, as behind NAT. Default: false."""
     reliable: NotRequired[Literal["off", "supported", "required"]]
-    """Whether provisional responses are acknowledged (RFC 3262); absent: where the peer asks for it."""
+    """Whether to use reliable provisional responses (RFC 3262). Default: when the peer requests them."""
     session_timer: NotRequired[Union[Literal["off"], SessionIntervalsDocument]]
-    """Session timers (RFC 4028); absent: half an hour, refreshed as the peer likes."""
+    """Session timers (RFC 4028). Default: 30 minutes, and the peer chooses the refresher."""
     srtp: NotRequired[Literal["off", "optional", "required"]]
     """SRTP with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off."""
     tls: NotRequired[TlsDocument]
-    """Whose certificates are believed; only for `transport=tls`. Absent: those that the system trusts."""
+    """Trusted certificates, for `transport=tls` only. Default: the system trust store."""
     uri: str
-    """Where it is."""
+    """The carrier's SIP URI."""
     user_phone: NotRequired[bool]
     """Adds `;user=phone` to the Request-URI, To, From and the identity header. Default: false."""
     username: NotRequired[str]
-    """The digest user that answers its challenges."""
+    """The digest authentication username."""
 
 
 class TrunkList(TypedDict):
-    """Every trunk."""
+    """All trunks."""
     trunks: list[Trunk]
-    """By name. There are as many as the operator has configured, so there are no pages."""
+    """Sorted by name. The list is not paginated."""
 
 
 class TrunkLoad(TypedDict):
-    """What a trunk carries now."""
+    """A trunk's current load."""
     calls: int
     cps: int
-    """Calls sent to it within the last second."""
+    """Calls sent in the last second."""
     maxCalls: NotRequired[int]
     maxCps: NotRequired[int]
 
 
 class TrunkMessage(TypedDict):
-    """One SIP message that is no call's. Its credentials are removed."""
+    """A SIP message outside a call, with credentials removed."""
     at: str
     direction: MessageDirection
     local: str
-    """Our address."""
+    """The platform's address."""
     remote: str
-    """The carrier's."""
+    """The carrier's address."""
     text: str
-    """The whole message."""
+    """The full message."""
 
 
 class TrunkProbe(TypedDict):
-    """A trunk's answers to OPTIONS."""
+    """A trunk's OPTIONS probe status."""
     everyS: int
-    """How often it is asked, seconds."""
+    """The OPTIONS interval, in seconds."""
     lastAt: NotRequired[str]
-    """When the last one was answered or given up."""
+    """When the last probe was answered or timed out."""
     roundTripMs: NotRequired[float]
-    """Of the last one, where it was answered."""
+    """The round-trip time of the last probe, if it was answered."""
     silentTimes: int
-    """Unanswered ones in a row."""
+    """Consecutive unanswered probes."""
 
 
 class TrunkRegistration(TypedDict):
-    """Our registration with a trunk."""
+    """A trunk's SIP registration."""
     expiresAt: NotRequired[str]
-    """Until when it holds."""
+    """The expiry time."""
     lastCode: NotRequired[int]
-    """The SIP status of the last try."""
+    """The SIP status of the last attempt."""
     state: str
-    """`registered`, `not_registered`, or `pending` before the first answer."""
+    """`registered`, `not_registered`, or `pending` before the first response."""
     text: NotRequired[str]
-    """The registrar's words at the last failure, or what stood in the way."""
+    """The registrar's response or the local error at the last failure."""
 
 
 class TrunkResource(TypedDict):
     document: TrunkDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class TrunkResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[TrunkResource]
 
 
 class TrunkWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: TrunkResource
 
 
 class UploadedDoNotCall(TypedDict):
-    """What came of a file."""
+    """The result of a do-not-call upload."""
     added: int
-    """Numbers that are on the list now and were not before."""
+    """The count of numbers added."""
     duplicates: int
     """Numbers that the file repeats."""
     known: int
-    """Numbers that were there."""
+    """The count of numbers that were already listed."""
     reasons: list[RejectedLine]
-    """The first 10,000 of them."""
+    """The first 10,000 rejected rows."""
     rejected: int
-    """Rows that were not listed, or only in part. A header row counts."""
+    """Rows that were rejected in whole or in part, including a header row."""
 
 
 class UploadedList(TypedDict):
-    """What came of a list."""
+    """The result of a contact list upload."""
     added: int
-    """Those of them that are new."""
+    """The count of numbers added."""
     duplicates: int
-    """Rows that named a number again; the first one counts."""
+    """The number of duplicate rows. The first occurrence is kept."""
     rejected: int
-    """Rows that were not; `rejected.csv` says why."""
+    """The number of rejected rows. `rejected.csv` gives the reasons."""
     total: int
-    """Numbers that the campaign has now."""
+    """The count of numbers now in the campaign."""
 
 
 class User(TypedDict):
@@ -3585,65 +3580,65 @@ class User(TypedDict):
     email: str
     lastSignInAt: NotRequired[str]
     managedBy: str
-    """`console`, or `file:NAME` where a resource document names them."""
+    """`console`, or `file:NAME` if a resource document defines the user."""
     name: NotRequired[str]
     role: Role
     secondFactor: bool
-    """Whether they have a second factor."""
+    """Whether two-factor authentication is on."""
     state: UserState
 
 
 class UserChange(TypedDict):
-    """What shall change; what is absent stays."""
+    """The fields to update. Omitted fields are unchanged."""
     disabled: NotRequired[bool]
-    """Whether they may not sign in for now. Their sessions end."""
+    """Whether sign-in is disabled. Disabling a user ends their sessions."""
     name: NotRequired[str]
-    """For people; empty: none."""
+    """The display name. An empty string clears it."""
     role: NotRequired[Role]
 
 
 class UserDocument(TypedDict):
-    """A person who signs in to the console."""
+    """A console user."""
     disabled: NotRequired[bool]
-    """Whether they may not sign in for now; absent: they may."""
+    """Whether sign-in is disabled. Default: false."""
     email: str
-    """The name to sign in with."""
+    """The email address used to sign in."""
     name: NotRequired[str]
-    """For people."""
+    """A display name."""
     password: NotRequired[Union[str, dict[str, Any]]]
-    """The first password; stored hashed. A later change here does nothing."""
+    """The initial password, stored hashed. Later changes to this field are ignored."""
     role: Literal["operator", "owner", "admin", "analyst", "supervisor", "agent"]
-    """What they may do."""
+    """The user's role."""
 
 
 class UserList(TypedDict):
     """The account's users."""
     users: list[User]
-    """By address, those who were invited too."""
+    """Sorted by email address, including invited users."""
 
 
 class UserResource(TypedDict):
     document: UserDocument
     key: str
-    """Its name in the collection."""
+    """The resource's key in the collection."""
     owner: str
-    """Who manages it: `console`, or `file:` and the set that `yunling apply` keeps."""
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
     secrets: dict[str, dict[str, Any]]
-    """Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets."""
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
     updatedAt: str
     version: int
-    """One more with every change; the `ETag`."""
+    """Increases by one with each change. Also sent as the `ETag`."""
 
 
 class UserResources(TypedDict):
     nextCursor: NotRequired[str]
-    """Where the next page begins; absent on the last one."""
+    """The cursor for the next page. Absent on the last page."""
     resources: list[UserResource]
 
 
 class UserWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
-    """Secrets that were minted: shown this once."""
+    """Generated secrets. They are returned only once."""
     resource: UserResource
 
 
@@ -3675,13 +3670,13 @@ class VoicemailPage(TypedDict):
 
 
 class VoicemailStepDocument(TypedDict):
-    """Takes a message after a tone. It is kept and told as a recording."""
+    """Records a voicemail after a tone. It is stored and reported as a recording."""
     max_s: NotRequired[int]
-    """The longest message, seconds; absent: 120."""
+    """Maximum message length, in seconds. Default: 120."""
     next: NotRequired[str]
-    """The step after it; absent: the call ends."""
+    """The next step. Default: hang up."""
     say: list[SayDocument]
-    """What is said before the tone."""
+    """The message played before the tone."""
 
 
 class VoicemailUpdate(TypedDict):
@@ -3698,11 +3693,11 @@ class Wallboard(TypedDict):
 
 
 class ZoneOfPrefix(TypedDict):
-    """The zone of numbers."""
+    """The time zone for a number prefix."""
     prefix: str
-    """Their beginning, such as `+1212` or `0991`."""
+    """The number prefix, such as `+1212` or `0991`."""
     zone: str
-    """IANA name."""
+    """The IANA time zone name."""
 
 
 class AgentEventCallback(TypedDict):
@@ -3733,87 +3728,87 @@ class CallRecordsExportedCallback(TypedDict):
     accountSid: str
     """The account."""
     appSid: str
-    """The application that is told."""
+    """The notified application."""
     expireTime: str
-    """When the file is deleted, 14 digits in the account's zone."""
+    """When the file is deleted: 14 digits, in the account's time zone."""
     exportId: str
     """The export."""
     failure: str
-    """Why it came to nothing."""
+    """The failure reason."""
     fileUrl: str
-    """Where the file is, for the account's credentials; takes `Range`."""
+    """The download URL. Requires the account's credentials and supports `Range`."""
     format: str
     """`csv`, `jsonl`, `xlsx` or `push`."""
     octets: str
-    """The file's length; of a push there is no file."""
+    """The file size, in bytes. A push has no file."""
     records: str
-    """How many it holds."""
+    """The number of records."""
     scheduleId: str
-    """The schedule that it comes from."""
+    """The schedule that created the export."""
     since: str
-    """The calls began from then on, 14 digits in the account's zone."""
+    """The inclusive start of the exported period: 14 digits, in the account's time zone."""
     state: str
     """`ready`, or `failed`."""
     type: str
     """`cdr.export`"""
     until: str
-    """And before then."""
+    """The exclusive end of the exported period."""
 
 
 class CampaignFinishedCallback(TypedDict):
     appid: str
     """The application."""
     calls: int
-    """Calls that were dialled."""
+    """The number of dialled calls."""
     campaignId: str
     """The campaign."""
     counts: dict[str, Any]
-    """Its numbers by what they came to."""
+    """Numbers by outcome."""
     finishedAt: str
     """RFC 3339."""
     name: str
-    """For people."""
+    """A display name."""
     runOf: NotRequired[str]
-    """Of a run: the recurring campaign."""
+    """For a run, the recurring campaign that it belongs to."""
     startedAt: NotRequired[str]
     """RFC 3339."""
     state: Literal["finished", "cancelled"]
-    """Whether every number was tried, or the campaign was cancelled before."""
+    """Whether the campaign tried every number or was cancelled."""
     talkS: int
-    """How long they talked together, seconds."""
+    """Total talk time, in seconds."""
     total: int
-    """Its numbers. The counts add up to it."""
+    """The count of numbers, which is the sum of the counts by outcome."""
     userdata: str
-    """As the campaign was given it; `""` where there was none."""
+    """The campaign's user data, or `""` if it has none."""
 
 
 class CaptchaResultCallback(TypedDict):
     answerime: NotRequired[str]
-    """The same as `answertime`, where the application has switched the misprinted name on."""
+    """The same as `answertime`. Present if the application enables this misspelt name."""
     answertime: str
     """When it was answered."""
     appid: str
     """The application."""
     callid: str
-    """The `callid` of its answer; `""` where it was never dialled."""
+    """The `callid` returned for the request, or `""` if the number was never dialled."""
     duration: str
-    """Seconds from `answertime` to `endtime`; `0` unanswered."""
+    """Seconds from `answertime` to `endtime`. `0` if unanswered."""
     endtime: str
-    """When it was over."""
+    """When the call ended."""
     reason: Literal["", "1", "2"]
-    """`1` not answered in time; `2` anything else: busy, rejected, failed, refused by a rule; `""` when answered."""
+    """`1` for a ring timeout. `2` for any other failure: busy, declined, failed or blocked by a rule. `""` if answered."""
     requestid: str
-    """The `requestid` of the request's answer."""
+    """The `requestid` returned when the request was accepted."""
     result: Literal["0", "1"]
-    """`0` if and only if the callee answered, else `1`."""
+    """`0` if the callee answered, otherwise `1`."""
     ringtime: str
-    """When it first rang."""
+    """When ringing started."""
     starttime: str
-    """When dialling began, 14 digits in the account's zone; never dialled: when that was decided."""
+    """When dialling started, or when the call was abandoned without dialling: 14 digits, in the account's time zone."""
     to: str
-    """The number called, in its national form."""
+    """The called number, in national format."""
     userdata: str
-    """As the request gave it."""
+    """The value from the request."""
 
 
 class ConversationRecordCallback(TypedDict):
@@ -3830,13 +3825,13 @@ class ConversationRecordCallback(TypedDict):
     endedBy: str
     """Addition: `caller`, `callee`, `third_party`, `api`, `time_limit` or `platform`."""
     hangupReason: str
-    """Addition: why, in one word."""
+    """Addition: a one-word reason."""
     recordingDuration: str
-    """Seconds."""
+    """The duration, in seconds."""
     recordingUrl: str
-    """A signed link that expires; `""` without a recording."""
+    """An expiring signed link, or `""` if there is no recording."""
     userData: str
-    """As the request gave it."""
+    """The value from the request."""
 
 
 ConversationStatusCallback = TypedDict(
@@ -3848,29 +3843,29 @@ ConversationStatusCallback = TypedDict(
         "apiVersion": 'str',
         # The application.
         "appSid": 'str',
-        # Why it ended; on `completed` only.
+        # The end cause. Only for `completed`.
         "callCause": 'Literal["", "failed", "no-answer", "time-out", "completed"]',
         # The leg.
         "callSid": 'str',
-        # How far the leg is.
+        # The leg's status.
         "callStatus": 'Literal["initiated", "ringing", "answered", "completed"]',
         # The conversation.
         "conversationSid": 'str',
         # `outbound`
         "direction": 'str',
-        # The line number shown.
+        # The caller ID.
         "from": 'str',
-        # Addition: why, in one word; on `completed` only.
+        # Addition: a one-word reason. Only for `completed`.
         "hangupReason": 'str',
-        # Addition: rises within the conversation; restores the order where a callback was tried again.
+        # Addition: increases within the conversation. Use it to order retried callbacks.
         "seq": 'str',
-        # Addition: the final SIP status, where there was one.
+        # Addition: the final SIP status, if any.
         "sipCode": 'str',
-        # When, 14 digits in the account's zone.
+        # The event time: 14 digits, in the account's time zone.
         "timestamp": 'str',
-        # The number called; masked where the request says `maskedCallee`.
+        # The called number. Masked if the request set `maskedCallee`.
         "to": 'str',
-        # As the request gave it.
+        # The value from the request.
         "userData": 'str',
     },
 )
@@ -3878,33 +3873,33 @@ ConversationStatusCallback = TypedDict(
 
 class NoticeResultCallback(TypedDict):
     answerime: NotRequired[str]
-    """The same as `answertime`, where the application has switched the misprinted name on."""
+    """The same as `answertime`. Present if the application enables this misspelt name."""
     answertime: str
     """When it was answered."""
     appid: str
     """The application."""
     callid: str
-    """The `callid` of its answer; `""` where it was never dialled."""
+    """The `callid` returned for the request, or `""` if the number was never dialled."""
     duration: str
-    """Seconds from `answertime` to `endtime`; `0` unanswered."""
+    """Seconds from `answertime` to `endtime`. `0` if unanswered."""
     endtime: str
-    """When it was over."""
+    """When the call ended."""
     inputkey: NotRequired[str]
-    """The key by which the listener confirmed."""
+    """The confirmation key that was pressed."""
     reason: Literal["", "1", "2"]
-    """`1` not answered in time; `2` anything else: busy, rejected, failed, refused by a rule; `""` when answered."""
+    """`1` for a ring timeout. `2` for any other failure: busy, declined, failed or blocked by a rule. `""` if answered."""
     requestid: str
-    """The `requestid` of the request's answer."""
+    """The `requestid` returned when the request was accepted."""
     result: Literal["0", "1"]
-    """`0` if and only if the callee answered, else `1`."""
+    """`0` if the callee answered, otherwise `1`."""
     ringtime: str
-    """When it first rang."""
+    """When ringing started."""
     starttime: str
-    """When dialling began, 14 digits in the account's zone; never dialled: when that was decided."""
+    """When dialling started, or when the call was abandoned without dialling: 14 digits, in the account's time zone."""
     to: str
-    """The number called, in its national form."""
+    """The called number, in national format."""
     userdata: str
-    """As the request gave it."""
+    """The value from the request."""
 
 
 class RecordingReadyCallback(TypedDict):
@@ -3915,17 +3910,17 @@ class RecordingReadyCallback(TypedDict):
     conversationSid: str
     """The conversation."""
     lostMs: str
-    """Milliseconds that could not be written in time, and are silent in it."""
+    """Milliseconds of audio that could not be written in time and were replaced by silence."""
     octets: str
-    """The file's length."""
+    """The file size, in bytes."""
     recordingDuration: str
-    """Seconds."""
+    """The duration, in seconds."""
     recordingSid: str
     """The recording."""
     recordingUrl: str
     """A signed link that expires."""
     startTime: str
-    """When the recording began, 14 digits in the account's zone."""
+    """When the recording started: 14 digits, in the account's time zone."""
     type: str
     """`recording.ready`"""
 
@@ -3943,17 +3938,17 @@ VoicemailReceivedCallback = TypedDict(
         "flow": 'str',
         # The caller: empty if withheld, masked if the inbound number has `mask_numbers`.
         "from": 'str',
-        # Milliseconds that could not be written in time, and are silent in it.
+        # Milliseconds of audio that could not be written in time and were replaced by silence.
         "lostMs": 'str',
-        # The file's length.
+        # The file size, in bytes.
         "octets": 'str',
-        # Seconds.
+        # The duration, in seconds.
         "recordingDuration": 'str',
         # The recording.
         "recordingSid": 'str',
         # A signed link that expires.
         "recordingUrl": 'str',
-        # When the recording began, 14 digits in the account's zone.
+        # When the recording started: 14 digits, in the account's time zone.
         "startTime": 'str',
         # The voicemail step.
         "step": 'str',
@@ -3969,19 +3964,19 @@ VoicemailReceivedCallback = TypedDict(
 CallCause = Literal["completed", "no-answer", "time-out", "failed"]
 
 
-# What was asked for.
+# The call type.
 CallType = Literal["notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue"]
 
 
-# Ends a conversation, in any state; the same again is answered the same.
+# Ends a conversation in any state. This action is idempotent.
 CancelCall = dict[str, Any]
 
 
-# What becomes of the records.
+# The export's output format.
 CdrExportFormat = Literal["csv", "jsonl", "xlsx", "push"]
 
 
-# A file's format.
+# A file format.
 CdrFileFormat = Literal["csv", "jsonl", "xlsx"]
 
 
@@ -3989,21 +3984,21 @@ CdrFileFormat = Literal["csv", "jsonl", "xlsx"]
 ContentType = Literal["voice", "time", "money", "number", "digits"]
 
 
-# What may be asked of one conversation.
+# An action on a conversation.
 ConversationAction = Union["ConversationActionCancelCall", "ConversationActionAddCall"]
 
 
 class ConversationActionAddCall(AddCall):
-    """What may be asked of one conversation."""
+    """An action on a conversation."""
     action: Literal["addCall"]
 
 
 class ConversationActionCancelCall(CancelCall):
-    """What may be asked of one conversation."""
+    """An action on a conversation."""
     action: Literal["cancelCall"]
 
 
-# How far a delivery is.
+# The delivery status.
 DeliveryState = Literal["pending", "delivered", "failed", "disabled"]
 
 
@@ -4011,24 +4006,24 @@ DeliveryState = Literal["pending", "delivered", "failed", "disabled"]
 Lang = Literal["zh", "en"]
 
 
-# What a link is for.
+# The purpose of a link.
 LinkPurpose = Literal["invitation", "password_reset"]
 
 
-# Which way a message went.
+# The direction of a message.
 MessageDirection = Literal["sent", "received"]
 
 
-# What may be asked of an application's conversations.
+# A request to create a conversation.
 NewConversation = Union["NewConversationClick2Call"]
 
 
 class NewConversationClick2Call(Click2Call):
-    """What may be asked of an application's conversations."""
+    """A request to create a conversation."""
     action: Literal["click2call"]
 
 
-# Who set a rule.
+# The source of a limit or default.
 PolicySource = Literal["account", "node", "nobody"]
 
 
@@ -4036,29 +4031,29 @@ PolicySource = Literal["account", "node", "nobody"]
 ReportInterval = Literal["half_hour", "hour", "day"]
 
 
-# What a call came to that is tried again.
+# The call outcome that triggers a retry.
 RetryAfter = Literal["busy", "no_answer", "failed", "unconfirmed"]
 
 
-# What a user may do.
+# A user role.
 Role = Literal["operator", "owner", "admin", "analyst", "supervisor", "agent"]
 
 
-# What comes again by a cron schedule.
+# The type of scheduled work.
 ScheduledKind = Literal["campaign", "cdr_export"]
 
 
-# What a key may do.
+# A permission of an API key.
 Scope = Literal["notices:send", "calls:dial", "calls:read", "numbers:read", "recordings:read", "deliveries:read", "deliveries:resend", "media:read", "media:write", "keys:manage", "settings:read", "settings:write", "users:manage", "audit:read", "accounts:manage"]
 
 
-# How the messages are given.
+# The output format of a SIP trace.
 SipFormat = Literal["json", "ladder", "text", "pcap"]
 
 
-# How a trunk stands.
+# A trunk's state.
 TrunkState = Literal["up", "down", "unknown", "disabled"]
 
 
-# What a user is at the moment.
+# A user's status.
 UserState = Literal["active", "invited", "disabled"]

@@ -15,21 +15,22 @@ export class Operations {
   /**
    * List conversations
    *
-   * Addition: the application's conversations, those that run too, newest first, page by page. An
-   * API key needs the scope `calls:read`; a browser token sees what its subject has made.
+   * Addition: returns a page of the application's conversations, including active ones, newest
+   * first. An API key requires the `calls:read` scope. A browser token sees its subject's
+   * conversations.
    */
   listConversations(
     applicationSid: string,
     parameters?: {
-      /** Made by browser tokens of this subject. */
+      /** Filter by the subject of the browser token that placed the call. */
       subject?: string;
-      /** Accepted at this time or later: 14 digits in the account's zone. */
+      /** Accepted at or after this time: 14 digits, in the account's time zone. */
       startTime?: string;
-      /** Accepted before this time: 14 digits in the account's zone. */
+      /** Accepted before this time: 14 digits, in the account's time zone. */
       endTime?: string;
-      /** The most conversations to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number | string;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -43,15 +44,15 @@ export class Operations {
   }
 
   /**
-   * Connect two phones
+   * Start a click-to-call
    *
-   * click2call: rings the caller, then the callee, and connects the two. The answer never waits
-   * for the telephone network; what happens is told by the callbacks `conversationStatus` and
-   * `conversationRecord`, and can be read at any time. At the limit of a trunk or of the account
-   * it is refused at once.
+   * `click2call` rings the caller, then the callee, and connects them. The response does not wait
+   * for the call. Progress is reported by the `conversationStatus` and `conversationRecord`
+   * callbacks, and can be queried at any time. The request fails immediately if the trunk or account
+   * is at its limit.
    *
-   * Also taken with the path as the document prints it, behind `/{SoftVersion}`. An API key needs
-   * the scope `calls:dial`; a browser token dials within what it allows.
+   * The path also accepts the `/{SoftVersion}` prefix. An API key requires the `calls:dial` scope. A
+   * browser token can dial within its restrictions.
    */
   createConversation(
     applicationSid: string,
@@ -68,11 +69,11 @@ export class Operations {
   }
 
   /**
-   * Read a conversation
+   * Get a conversation
    *
-   * Addition: how it stands now, its legs, what has happened. An API key needs the scope
-   * `calls:read`; a browser token reads what its subject has made. Numbers of a conversation that
-   * was made with `maskedCallee` are masked without the scope `numbers:read`.
+   * Addition: returns the conversation's current state, legs and events. An API key requires the
+   * `calls:read` scope. A browser token can read its subject's conversations. With `maskedCallee`,
+   * numbers are masked unless the credential has the `numbers:read` scope.
    */
   readConversation(
     applicationSid: string,
@@ -87,14 +88,14 @@ export class Operations {
   }
 
   /**
-   * Cancel a conversation, or add a third party
+   * Cancel a conversation or add a third party
    *
-   * cancelCall: ends the conversation, in any state; the same again is answered the same.
-   * addCall: calls a third party into a conversation of two that are connected. The original
-   * callee's hang-up ends it for all; any other party's leaves the remaining two talking.
+   * `cancelCall` ends the conversation in any state and is idempotent. `addCall` adds a third party
+   * to two connected parties. If the original callee hangs up, the conversation ends; if another
+   * party does, the remaining two stay connected.
    *
-   * An API key needs the scope `calls:dial`. A browser token cancels what its subject has made,
-   * and adds nobody.
+   * An API key requires the `calls:dial` scope. A browser token can cancel its subject's
+   * conversations but cannot add parties.
    */
   actOnConversation(
     applicationSid: string,
@@ -111,12 +112,12 @@ export class Operations {
   }
 
   /**
-   * Follow a conversation
+   * Stream a conversation's events
    *
-   * Addition: what has happened so far and what happens, as server-sent events, to the
-   * conversation's end or the token's. Of a conversation that runs on another node all is told at its
-   * end. At the limit of streams of the account or the conversation it is refused with 21005. An
-   * API key needs the scope `calls:read`; a browser token follows what its subject has made.
+   * Addition: sends past and live events as server-sent events, until the conversation ends or the
+   * token expires. For a conversation on another node, all events arrive when it ends. Fails with
+   * 21005 at the account's or conversation's stream limit. An API key requires the `calls:read`
+   * scope. A browser token can stream its subject's conversations.
    */
   followConversation(
     applicationSid: string,
@@ -131,15 +132,15 @@ export class Operations {
   }
 
   /**
-   * Send a voice notice to many numbers
+   * Send a batch voice notification
    *
-   * Calls every number once and plays the contents, within the limits of the account and of the
-   * lines; captchas and single notices go first. Every entry that is no duplicate gets a callback
-   * `noticeResult` of its own, also one that is no number. A request answered `0` is stored whole;
-   * one that was not never causes a call or a callback. `/api/v1/batches` shows how far it is,
-   * pauses, resumes and cancels it.
+   * Calls each number once and plays the contents, within the account and trunk limits. Verification
+   * codes and single notifications take priority. Each non-duplicate entry gets its own
+   * `noticeResult` callback, even if it is not a valid number. `statusCode` `0` means that the whole
+   * batch is stored; any other status causes no call or callback. Use `/api/v1/batches` to track,
+   * pause, resume or cancel the batch.
    *
-   * The path is also taken behind `/{SoftVersion}`. An API key needs the scope `notices:send`.
+   * The path also accepts the `/{SoftVersion}` prefix. An API key requires the `notices:send` scope.
    */
   createBatchVoiceNotice(
     body: t.BatchNoticeRequest,
@@ -157,28 +158,28 @@ export class Operations {
   /**
    * List calls
    *
-   * The account's calls that are over, newest first, page by page. Conditions are joined by "and";
-   * an empty one counts as absent. An API key needs the scope `calls:read`.
+   * Returns a page of the account's ended calls, newest first. Filters are combined with AND. Empty
+   * filters are ignored. An API key requires the `calls:read` scope.
    */
   listAccountCalls(
     parameters?: {
-      /** Of this application. */
+      /** Filter by application. */
       appid?: string;
-      /** Of this request. */
+      /** Filter by request ID. */
       requestid?: string;
-      /** To this number. */
+      /** Filter by called number. */
       to?: string;
-      /** With this line number shown. */
+      /** Filter by caller ID. */
       from?: string;
-      /** `0` answered, `1` not. */
+      /** `0` for answered, `1` for not answered. */
       result?: number | string;
-      /** Begun at this time or later: 14 digits in the account's zone. */
+      /** Started at or after this time: 14 digits, in the account's time zone. */
       starttime?: string;
-      /** Begun before this time: 14 digits in the account's zone. */
+      /** Started before this time: 14 digits, in the account's time zone. */
       endtime?: string;
-      /** The most calls to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number | string;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -192,9 +193,9 @@ export class Operations {
   }
 
   /**
-   * Read a call
+   * Get a call
    *
-   * One call, waiting, under way or over. An API key needs the scope `calls:read`.
+   * Returns a queued, active or ended call. An API key requires the `calls:read` scope.
    */
   getAccountCall(
     callid: string,
@@ -208,14 +209,14 @@ export class Operations {
   }
 
   /**
-   * Send a voice captcha
+   * Send a voice verification code
    *
-   * Calls one number and spells a code, twice. Captchas go before notices and batches; one that
-   * finds no free line within seconds fails. The answer never waits for the telephone network: a
-   * request answered `0` is stored, its result comes as the callback `captchaResult`. A request
-   * that was not answered `0` never causes a call or a callback.
+   * Calls one number and spells the code twice. Verification codes take priority over notifications
+   * and batches, and fail if no line is free within seconds. The response does not wait for the
+   * call. `statusCode` `0` means that the request is stored, and the result arrives in the
+   * `captchaResult` callback. Any other status causes no call or callback.
    *
-   * The path is also taken behind `/{SoftVersion}`. An API key needs the scope `notices:send`.
+   * The path also accepts the `/{SoftVersion}` prefix. An API key requires the `notices:send` scope.
    */
   createVoiceCaptcha(
     body: t.CaptchaRequest,
@@ -231,14 +232,14 @@ export class Operations {
   }
 
   /**
-   * Send a voice notice
+   * Send a voice notification
    *
-   * Calls one number and plays the contents. The answer never waits for the telephone network: a
-   * request answered `0` is stored, its result comes as the callback `noticeResult` and can be
-   * read at any time. A request that was not answered `0` never causes a call or a callback.
+   * Calls one number and plays the contents. The response does not wait for the call. `statusCode`
+   * `0` means that the request is stored; the result arrives in the `noticeResult` callback and can
+   * be queried at any time. Any other status causes no call or callback.
    *
-   * The path is also taken behind `/{SoftVersion}`, any 1 to 16 of `A-Za-z0-9._-`. An API key
-   * needs the scope `notices:send`.
+   * The path also accepts a `/{SoftVersion}` prefix of 1 to 16 characters from `A-Za-z0-9._-`. An
+   * API key requires the `notices:send` scope.
    */
   createVoiceNotice(
     body: t.NoticeRequest,
@@ -254,16 +255,16 @@ export class Operations {
   }
 
   /**
-   * Read a voice notice
+   * Get a voice notification
    *
-   * The request, how far it is, and its calls. An API key needs the scope `calls:read`.
+   * Returns the request, its progress and its calls. An API key requires the `calls:read` scope.
    */
   getVoiceNotice(
     requestid: string,
     parameters?: {
-      /** The most calls to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number | string;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -279,13 +280,13 @@ export class Operations {
   /**
    * List accounts
    *
-   * An account is a tenant. For the platform's operator.
+   * An account is a tenant. For platform operators only.
    */
   listAccounts(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -299,9 +300,9 @@ export class Operations {
   }
 
   /**
-   * Make an account
+   * Create an account
    *
-   * Its identifier is minted, and so are its secrets, which are told this once: a repeat with the same `Idempotency-Key` gives the same resource without them.
+   * The ID and secrets are generated. Secrets are returned only once: a retry with the same `Idempotency-Key` returns the same resource without them.
    */
   createAccount(
     body: t.AccountDocument,
@@ -317,16 +318,16 @@ export class Operations {
   }
 
   /**
-   * Read a conversation's SIP messages as the operator
+   * Get a conversation's SIP trace as the operator
    *
-   * The same with everything but credentials: hosts, addresses, every header. For the platform's
-   * operator.
+   * Returns the SIP messages with all hosts, addresses and headers. Only credentials are removed.
+   * For platform operators only.
    */
   getAccountConversationSip(
     accountSid: string,
     conversationId: string,
     parameters?: {
-      /** How they are given; `json` where nothing is said. */
+      /** The output format. Default: `json`. */
       format?: t.SipFormat;
     },
     options?: CallOptions,
@@ -342,12 +343,12 @@ export class Operations {
   /**
    * Delete an account
    *
-   * Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
    */
   deleteAccount(
     account: string,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
     },
     options?: CallOptions,
@@ -362,9 +363,9 @@ export class Operations {
   }
 
   /**
-   * Read an account
+   * Get an account
    *
-   * An account is a tenant. For the platform's operator.
+   * An account is a tenant. For platform operators only.
    */
   getAccount(
     account: string,
@@ -378,19 +379,19 @@ export class Operations {
   }
 
   /**
-   * Make or change an account
+   * Create or update an account
    *
-   * Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
    */
   putAccount(
     account: string,
     body: t.AccountDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -406,9 +407,9 @@ export class Operations {
   }
 
   /**
-   * Take an account out of its file set
+   * Detach an account from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachAccount(
     account: string,
@@ -424,7 +425,7 @@ export class Operations {
   /**
    * Get an agent's state
    *
-   * Scope `calls:read`.
+   * Returns the agent's live state. Requires the `calls:read` scope.
    */
   getAgentState(
     agentNo: string,
@@ -440,9 +441,9 @@ export class Operations {
   /**
    * Perform an agent operation
    *
-   * Does what the PhoneKit function of the same name does. Events go to the agent's pages and to
-   * the application's `agent_url`. A user acts only as their own agent; a supervisor may also
-   * change another agent's status. Scope `calls:dial`.
+   * Works like the PhoneKit function of the same name. Events go to the agent's pages and to the
+   * application's `agent_url`. A user can act only as their own agent; a supervisor can also change
+   * another agent's status. Requires the `calls:dial` scope.
    */
   performAgentAction(
     agentNo: string,
@@ -460,13 +461,13 @@ export class Operations {
   /**
    * List agents
    *
-   * An agent talks to callers: his telephones, the queues whose calls he takes, and what he knows.
+   * An agent handles calls and has phones, queue memberships and skills.
    */
   listAgents(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -482,12 +483,12 @@ export class Operations {
   /**
    * Delete an agent
    *
-   * Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
    */
   deleteAgent(
     agentNumber: string,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
     },
     options?: CallOptions,
@@ -502,9 +503,9 @@ export class Operations {
   }
 
   /**
-   * Read an agent
+   * Get an agent
    *
-   * An agent talks to callers: his telephones, the queues whose calls he takes, and what he knows.
+   * An agent handles calls and has phones, queue memberships and skills.
    */
   getAgent(
     agentNumber: string,
@@ -518,19 +519,19 @@ export class Operations {
   }
 
   /**
-   * Make or change an agent
+   * Create or update an agent
    *
-   * Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
    */
   putAgent(
     agentNumber: string,
     body: t.AgentDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -546,9 +547,9 @@ export class Operations {
   }
 
   /**
-   * Take an agent out of its file set
+   * Detach an agent from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachAgent(
     agentNumber: string,
@@ -564,7 +565,7 @@ export class Operations {
   /**
    * List an agent's state history
    *
-   * Newest first. The agent was signed off between periods. Needs the scope `calls:read`.
+   * Newest first. The agent was signed off between periods. Requires the `calls:read` scope.
    */
   listAgentHistory(
     agentNumber: string,
@@ -591,13 +592,13 @@ export class Operations {
   /**
    * List API keys
    *
-   * Without their secrets. Needs the scope `keys:manage`.
+   * Secrets are not returned. Requires the `keys:manage` scope.
    */
   listApiKeys(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -611,12 +612,12 @@ export class Operations {
   }
 
   /**
-   * Mint an API key
+   * Create an API key
    *
-   * It works as the Basic password of its account on the published surface, and as a bearer here.
-   * Needs the scope `keys:manage`, and every scope that the new key is to have; a key that is bound to
-   * addresses mints only such as are bound to them too. An account has at most 100 keys that are not
-   * revoked.
+   * Use the key as the account's Basic password on the published API, or as a bearer token on the
+   * admin API. An account can have at most 100 unrevoked keys. Requires the `keys:manage` scope and
+   * every scope that the new key is given. A key restricted to IP addresses can only create keys
+   * that are also restricted to them.
    */
   mintApiKey(
     body: t.NewApiKey,
@@ -634,8 +635,8 @@ export class Operations {
   /**
    * Revoke an API key
    *
-   * From now on it authenticates nobody. A second time changes nothing. Needs the scope
-   * `keys:manage`.
+   * The key stops working immediately. Repeating the request has no effect. Requires the
+   * `keys:manage` scope.
    */
   revokeApiKey(
     keyId: string,
@@ -651,13 +652,13 @@ export class Operations {
   /**
    * List applications
    *
-   * An application is what sends requests: it has its own callback addresses, signing secret, media library and rules.
+   * An application sends API requests and has its own callback URLs, signing secret, media library and rules.
    */
   listApplications(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -671,9 +672,9 @@ export class Operations {
   }
 
   /**
-   * Make an application
+   * Create an application
    *
-   * Its identifier is minted, and so are its secrets, which are told this once: a repeat with the same `Idempotency-Key` gives the same resource without them.
+   * The ID and secrets are generated. Secrets are returned only once: a retry with the same `Idempotency-Key` returns the same resource without them.
    */
   createApplication(
     body: t.ApplicationDocument,
@@ -691,12 +692,12 @@ export class Operations {
   /**
    * Delete an application
    *
-   * Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
    */
   deleteApplication(
     appid: string,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
     },
     options?: CallOptions,
@@ -711,9 +712,9 @@ export class Operations {
   }
 
   /**
-   * Read an application
+   * Get an application
    *
-   * An application is what sends requests: it has its own callback addresses, signing secret, media library and rules.
+   * An application sends API requests and has its own callback URLs, signing secret, media library and rules.
    */
   getApplication(
     appid: string,
@@ -727,19 +728,19 @@ export class Operations {
   }
 
   /**
-   * Make or change an application
+   * Create or update an application
    *
-   * Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
    */
   putApplication(
     appid: string,
     body: t.ApplicationDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -755,9 +756,9 @@ export class Operations {
   }
 
   /**
-   * Take an application out of its file set
+   * Detach an application from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachApplication(
     appid: string,
@@ -771,16 +772,17 @@ export class Operations {
   }
 
   /**
-   * List recordings
+   * List audio files
    *
-   * An application's media library by name, page by page. Needs the scope `media:read`.
+   * Returns a page of the application's media library, sorted by name. Requires the `media:read`
+   * scope.
    */
   listMedia(
     appid: string,
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -794,10 +796,10 @@ export class Operations {
   }
 
   /**
-   * Delete a recording
+   * Delete an audio file
    *
-   * Refused with `media_in_use` while calls that wait or run play it, and with `conflict` where a
-   * file set of `yunling apply` manages it. Needs the scope `media:write`.
+   * Fails with `media_in_use` if queued or active calls use the file, and with `conflict` if a
+   * `yunling apply` file set manages it. Requires the `media:write` scope.
    */
   deleteMedia(
     appid: string,
@@ -812,9 +814,9 @@ export class Operations {
   }
 
   /**
-   * Read a recording's facts
+   * Get an audio file
    *
-   * What was found in the file and how loud it is. Needs the scope `media:read`.
+   * Returns the file's properties and loudness. Requires the `media:read` scope.
    */
   getMedia(
     appid: string,
@@ -829,23 +831,23 @@ export class Operations {
   }
 
   /**
-   * Upload a recording
+   * Upload an audio file
    *
-   * The body is the file: WAV (PCM, float, A-law, µ-law), MP3, AAC (M4A), Ogg Vorbis or FLAC, told by its
-   * content. It is mixed to mono, resampled to 8 kHz and brought to one loudness. A recording that
-   * had the name is replaced; calls that have begun keep what they began with. The same file again
-   * changes nothing, so an upload may simply be repeated. Needs the scope `media:write`.
+   * The body is a WAV (PCM, float, A-law, µ-law), MP3, AAC (M4A), Ogg Vorbis or FLAC file; the
+   * format is detected from the content. The audio is mixed to mono, resampled to 8 kHz and
+   * normalised in loudness. A file with the same name is replaced, but calls in progress keep the
+   * old audio. Uploading the same file again has no effect. Requires the `media:write` scope.
    */
   uploadMedia(
     appid: string,
     mediaName: string,
     body: Binary,
     parameters?: {
-      /** Whether it is brought to the usual loudness; it is where nothing is said. */
+      /** Whether to normalise loudness. Default: true. */
       normalise?: boolean;
-      /** The `ETag` that is to be replaced: another version is refused with `conflict`. */
+      /** The `ETag` of the version to replace. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `media_exists`. */
+      /** Send `*` to create only. An existing name fails with `media_exists`. */
       ifNoneMatch?: "*";
     },
     options?: CallOptions,
@@ -862,9 +864,9 @@ export class Operations {
   }
 
   /**
-   * Download a recording
+   * Download an audio file
    *
-   * The file as it was uploaded, byte for byte. Needs the scope `media:read`.
+   * Returns the original file, byte for byte. Requires the `media:read` scope.
    */
   downloadMedia(
     appid: string,
@@ -879,9 +881,9 @@ export class Operations {
   }
 
   /**
-   * Listen to a recording
+   * Play an audio file
    *
-   * As callees hear it: a WAV file of what is sent in G.711. Needs the scope `media:read`.
+   * Returns a WAV file of the G.711 audio that callees hear. Requires the `media:read` scope.
    */
   previewMedia(
     appid: string,
@@ -896,10 +898,10 @@ export class Operations {
   }
 
   /**
-   * Retire an application's old webhook secret
+   * Retire the old signing secret
    *
-   * Ends a rotation: callbacks are signed with the newest secret alone. Where there is only one,
-   * it changes nothing. Needs the scope `keys:manage`.
+   * Completes a rotation: callbacks are then signed with the newest secret only. Has no effect if
+   * there is only one secret. Requires the `keys:manage` scope.
    */
   retireWebhookSecret(
     appid: string,
@@ -913,11 +915,11 @@ export class Operations {
   }
 
   /**
-   * Rotate an application's webhook secret
+   * Rotate a signing secret
    *
-   * From now on every callback carries two signatures, by the fresh secret and by the one before
-   * it, until the old one is retired: a receiver may change at any time in between. While two are
-   * in force a third is refused with `conflict`. Needs the scope `keys:manage`.
+   * Creates a new webhook secret for the application. Callbacks carry signatures from both secrets
+   * until you retire the old one, so receivers can switch at any time. Fails with `conflict` while
+   * two secrets are active. Requires the `keys:manage` scope.
    */
   rotateWebhookSecret(
     appid: string,
@@ -931,12 +933,12 @@ export class Operations {
   }
 
   /**
-   * Mint a browser token
+   * Create a browser token
    *
-   * For a web page that dials: your back end asks for it, the page shows it as a bearer. It dials
-   * in one application, and cancels, reads and follows what its subject has made; nothing else. It
-   * dies with the credential that minted it: revoke that API key, or rotate the account's token.
-   * Needs the scope `calls:dial`.
+   * Your backend creates the token, and a web page sends it as a bearer token. It can only place
+   * calls in one application, and cancel, read and stream its subject's conversations. To invalidate
+   * it, revoke the API key or rotate the account token that created it. Requires the `calls:dial`
+   * scope.
    */
   mintBrowserToken(
     applicationSid: string,
@@ -955,14 +957,14 @@ export class Operations {
   /**
    * Apply resource documents
    *
-   * A three-way merge between what a file set applied last, what is stored, and what its files say
-   * now: an unchanged file does nothing, what was changed elsewhere stays, a field changed on both
-   * sides is a conflict. Needs the operator's token.
+   * Performs a three-way merge of the file set's last applied state, the stored state and the
+   * current files. An unchanged file has no effect, changes made elsewhere are kept, and a field
+   * changed on both sides is a conflict. Requires the operator token.
    */
   apply(
     body: t.ApplyRequest,
     parameters?: {
-      /** Only say what would be done. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -977,26 +979,26 @@ export class Operations {
   }
 
   /**
-   * List changes
+   * List audit log entries
    *
-   * Who changed what in the account, newest first. Conditions are joined by "and". Needs the scope
-   * `audit:read`.
+   * Returns the changes made in the account, newest first. Filters are combined with AND. Requires
+   * the `audit:read` scope.
    */
   listAudit(
     parameters?: {
-      /** Made by somebody whose name holds this. */
+      /** Filter by part of the actor's name. */
       who?: string;
-      /** What was done begins so: `api_key` finds `api_key.mint` and `api_key.revoke`. */
+      /** Filter by action prefix. `api_key` matches `api_key.mint` and `api_key.revoke`. */
       action?: string;
-      /** What was changed begins so. */
+      /** Filter by object prefix. */
       object?: string;
-      /** Made at this time or later (RFC 3339). */
+      /** Only changes at or after this time (RFC 3339). */
       since?: Date | string;
-      /** Made before this time (RFC 3339). */
+      /** Only changes before this time (RFC 3339). */
       until?: Date | string;
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -1012,14 +1014,14 @@ export class Operations {
   /**
    * List batches
    *
-   * The account's batches, newest first, page by page, each with its counts. Needs the scope
-   * `calls:read`.
+   * Returns a page of the account's batches with their counts, newest first. Requires the
+   * `calls:read` scope.
    */
   listBatches(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -1033,11 +1035,11 @@ export class Operations {
   }
 
   /**
-   * Read a batch
+   * Get a batch
    *
-   * How far it is: its numbers by what became of them, how fast it goes, when it is likely to be
-   * over. Cheap enough to be asked every second. Its calls are listed by `/api/v1/calls` with
-   * `requestId`. Needs the scope `calls:read`.
+   * Returns the batch's counts by outcome, its rate and its estimated end time. You can poll it
+   * every second. To list its calls, use `/api/v1/calls` with `requestId`. Requires the `calls:read`
+   * scope.
    */
   getBatch(
     batchId: string,
@@ -1053,9 +1055,9 @@ export class Operations {
   /**
    * Cancel a batch
    *
-   * No further number is called; calls that are under way go on to their end. Every number that was
-   * not called gets its result callback: `result` 1, `reason` 2. A second time changes nothing.
-   * Needs the scope `notices:send`.
+   * Stops dialling. Calls in progress continue. Each number that was not called gets a result
+   * callback with `result` 1 and `reason` 2. Repeating the request has no effect. Requires the
+   * `notices:send` scope.
    */
   cancelBatch(
     batchId: string,
@@ -1071,8 +1073,8 @@ export class Operations {
   /**
    * Pause a batch
    *
-   * No further number is called until it is resumed; calls that are under way go on to their end.
-   * A second time changes nothing. Needs the scope `notices:send`.
+   * Stops dialling until the batch is resumed. Calls in progress continue. Repeating the request has
+   * no effect. Requires the `notices:send` scope.
    */
   pauseBatch(
     batchId: string,
@@ -1088,8 +1090,8 @@ export class Operations {
   /**
    * Resume a batch
    *
-   * A paused batch goes on where it was. A second time changes nothing. Needs the scope
-   * `notices:send`.
+   * Continues a paused batch where it stopped. Repeating the request has no effect. Requires the
+   * `notices:send` scope.
    */
   resumeBatch(
     batchId: string,
@@ -1105,24 +1107,24 @@ export class Operations {
   /**
    * List callback deliveries
    *
-   * The account's callbacks and how far their delivery is, newest first. Needs the scope
-   * `deliveries:read`.
+   * Returns the account's callbacks and their delivery status, newest first. Requires the
+   * `deliveries:read` scope.
    */
   listCallbackDeliveries(
     parameters?: {
-      /** Only those in this state. */
+      /** Filter by state. */
       state?: t.DeliveryState;
-      /** Only those of this conversation. */
+      /** Filter by conversation. */
       conversationId?: string;
-      /** Caused at this time or later (RFC 3339). */
+      /** Created at or after this time (RFC 3339). */
       since?: Date | string;
-      /** Caused before this time (RFC 3339). */
+      /** Created before this time (RFC 3339). */
       until?: Date | string;
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
-      /** If true, only failing callbacks: being retried, given up or held back. */
+      /** If true, only failing callbacks: retrying, failed or held. */
       failing?: boolean;
     },
     options?: CallOptions,
@@ -1136,11 +1138,11 @@ export class Operations {
   }
 
   /**
-   * Send a range of callbacks again
+   * Resend callbacks in bulk
    *
-   * By default, the failing callbacks in the range: being retried, given up or held back. A callback
-   * that inherited its URL goes to the application's current URL. Needs the scope
-   * `deliveries:resend`.
+   * By default, resends the failing callbacks in the range: those that are retrying, have failed or
+   * are held. A callback that inherited its URL goes to the application's current URL. Requires the
+   * `deliveries:resend` scope.
    */
   resendCallbackDeliveries(
     body: t.ResendRequest,
@@ -1156,9 +1158,9 @@ export class Operations {
   }
 
   /**
-   * Read a callback delivery
+   * Get a callback delivery
    *
-   * One callback with every attempt at its delivery. Needs the scope `deliveries:read`.
+   * Returns a callback with all its delivery attempts. Requires the `deliveries:read` scope.
    */
   getCallbackDelivery(
     deliveryId: string,
@@ -1172,10 +1174,10 @@ export class Operations {
   }
 
   /**
-   * Send a callback again
+   * Resend a callback
    *
-   * In whatever state it is, with the same `webhook-id` and body and a fresh round of retries.
-   * Needs the scope `deliveries:resend`.
+   * Resends a callback in any state with the same `webhook-id` and body, and restarts its retries.
+   * Requires the `deliveries:resend` scope.
    */
   resendCallbackDelivery(
     deliveryId: string,
@@ -1189,15 +1191,15 @@ export class Operations {
   }
 
   /**
-   * List pools of caller IDs
+   * List caller ID pools
    *
-   * A pool is caller IDs that are shown by one rule; campaigns name it in place of a list.
+   * A pool is a group of caller IDs with a selection rule. Campaigns can use a pool instead of a list.
    */
   listCallerIdPools(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -1211,14 +1213,14 @@ export class Operations {
   }
 
   /**
-   * Delete a pool of caller IDs
+   * Delete a caller ID pool
    *
-   * Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
    */
   deleteCallerIdPool(
     pool: string,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
     },
     options?: CallOptions,
@@ -1233,9 +1235,9 @@ export class Operations {
   }
 
   /**
-   * Read a pool of caller IDs
+   * Get a caller ID pool
    *
-   * A pool is caller IDs that are shown by one rule; campaigns name it in place of a list.
+   * A pool is a group of caller IDs with a selection rule. Campaigns can use a pool instead of a list.
    */
   getCallerIdPool(
     pool: string,
@@ -1249,19 +1251,19 @@ export class Operations {
   }
 
   /**
-   * Make or change a pool of caller IDs
+   * Create or update a caller ID pool
    *
-   * Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
    */
   putCallerIdPool(
     pool: string,
     body: t.CallerIdPoolDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -1277,9 +1279,9 @@ export class Operations {
   }
 
   /**
-   * Take a pool of caller IDs out of its file set
+   * Detach a caller ID pool from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachCallerIdPool(
     pool: string,
@@ -1295,13 +1297,13 @@ export class Operations {
   /**
    * List caller IDs
    *
-   * A caller ID is a number that callees see. The operator gives and takes it; the account says which applications show it, and in which order.
+   * A caller ID is a number shown to callees. The operator assigns and removes it. The account chooses which applications use it, and in what order.
    */
   listCallerIds(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -1317,12 +1319,12 @@ export class Operations {
   /**
    * Delete a caller ID
    *
-   * Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
    */
   deleteCallerId(
     callerId: string,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
     },
     options?: CallOptions,
@@ -1337,9 +1339,9 @@ export class Operations {
   }
 
   /**
-   * Read a caller ID
+   * Get a caller ID
    *
-   * A caller ID is a number that callees see. The operator gives and takes it; the account says which applications show it, and in which order.
+   * A caller ID is a number shown to callees. The operator assigns and removes it. The account chooses which applications use it, and in what order.
    */
   getCallerId(
     callerId: string,
@@ -1353,19 +1355,19 @@ export class Operations {
   }
 
   /**
-   * Make or change a caller ID
+   * Create or update a caller ID
    *
-   * Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
    */
   putCallerId(
     callerId: string,
     body: t.CallerIdDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -1381,9 +1383,9 @@ export class Operations {
   }
 
   /**
-   * Take a caller ID out of its file set
+   * Detach a caller ID from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachCallerId(
     callerId: string,
@@ -1399,34 +1401,34 @@ export class Operations {
   /**
    * List call records
    *
-   * The account's calls that are over, newest first, page by page. Conditions are joined by
-   * "and". Needs the scope `calls:read`.
+   * Returns a page of the account's ended calls, newest first. Filters are combined with AND.
+   * Requires the `calls:read` scope.
    */
   listCalls(
     parameters?: {
-      /** Of this application. */
+      /** Filter by application. */
       application?: string;
-      /** Of this request. */
+      /** Filter by request ID. */
       requestId?: string;
-      /** To this number, in any form. */
+      /** Filter by called number, in any format. */
       to?: string;
-      /** With this caller ID, or from this inbound caller, in any form. */
+      /** Filter by caller ID or inbound caller, in any format. */
       from?: string;
-      /** 0 answered, 1 not. */
+      /** 0 for answered, 1 for not answered. */
       result?: number;
-      /** Begun at this time or later (RFC 3339). */
+      /** Started at or after this time (RFC 3339). */
       since?: Date | string;
-      /** Begun before this time (RFC 3339). */
+      /** Started before this time (RFC 3339). */
       until?: Date | string;
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
-      /** Of this call type. Not indexed: combine it with a time range. */
+      /** Filter by call type. Not indexed: combine it with a time range. */
       callType?: t.CallType;
-      /** Legs of the agent with this number. */
+      /** Filter by agent number. */
       agent?: string;
-      /** Legs that came through this queue. */
+      /** Filter by queue. */
       queue?: string;
     },
     options?: CallOptions,
@@ -1440,9 +1442,9 @@ export class Operations {
   }
 
   /**
-   * Read a call record
+   * Get a call record
    *
-   * One call, waiting, under way or over. Needs the scope `calls:read`.
+   * Returns a queued, active or ended call. Requires the `calls:read` scope.
    */
   getCall(
     callId: string,
@@ -1458,16 +1460,16 @@ export class Operations {
   /**
    * List campaigns
    *
-   * The account's campaigns, newest first, page by page, with their counts. Needs the scope
-   * `calls:read`.
+   * Returns a page of the account's campaigns with their counts, newest first. Requires the
+   * `calls:read` scope.
    */
   listCampaigns(
     parameters?: {
       /** Only runs of this recurring campaign. */
       runOf?: string;
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -1481,10 +1483,11 @@ export class Operations {
   }
 
   /**
-   * Make a campaign
+   * Create a campaign
    *
-   * A draft: give it its list, look at what it would do, then start it. A misspelt field is
-   * refused; other unknown fields are listed in `warnings`. Needs the scope `notices:send`.
+   * Creates a draft. Next, upload a contact list, check the dry run and start the campaign. A
+   * misspelt field is rejected; other unknown fields are listed in `warnings`. Requires the
+   * `notices:send` scope.
    */
   createCampaign(
     body: t.NewCampaign,
@@ -1500,10 +1503,10 @@ export class Operations {
   }
 
   /**
-   * Read a campaign
+   * Get a campaign
    *
-   * How far it is, and how it is defined. Cheap enough to be asked every second. Its calls are
-   * listed by `/api/v1/calls` with `requestId`. Needs the scope `calls:read`.
+   * Returns the campaign's progress and definition. You can poll it every second. To list its calls,
+   * use `/api/v1/calls` with `requestId`. Requires the `calls:read` scope.
    */
   getCampaign(
     campaignId: string,
@@ -1517,13 +1520,12 @@ export class Operations {
   }
 
   /**
-   * Change a campaign
+   * Update a campaign
    *
-   * The body is its whole definition, as reading it gives it. A draft or a paused campaign takes
-   * another name, start, end, hours, holidays, zones, retries, caps and caller IDs; what it says, to
-   * whom it tells what and its `cron` stay, and another one is refused with the field's name. Numbers
-   * that wait are asked about by the new rules, those that are done stay done. Needs the scope
-   * `notices:send`.
+   * Send the complete definition, as returned by `getCampaign`. In a draft or paused campaign you
+   * can change the name, start, end, calling hours, holidays, time zones, retries, caps, caller IDs
+   * and `cdrUrl`. The message, the other callback settings and `cron` cannot change; the error names
+   * the field. The new rules apply to pending numbers only. Requires the `notices:send` scope.
    */
   changeCampaign(
     campaignId: string,
@@ -1541,9 +1543,9 @@ export class Operations {
   /**
    * Cancel a campaign
    *
-   * No further number is called; calls that are under way go on to their end. Runs of a recurring
-   * campaign that have begun go on: each is cancelled for itself. A second time changes nothing.
-   * Needs the scope `notices:send`.
+   * Stops dialling. Calls in progress continue. Runs of a recurring campaign that have already
+   * started must be cancelled separately. Repeating the request has no effect. Requires the
+   * `notices:send` scope.
    */
   cancelCampaign(
     campaignId: string,
@@ -1559,15 +1561,15 @@ export class Operations {
   /**
    * List a campaign's numbers
    *
-   * Each with what became of it or what it waits for, in the order of the list. Needs the scope
-   * `calls:read`.
+   * Returns each number with its outcome or the reason it is waiting, in list order. Requires the
+   * `calls:read` scope.
    */
   listCampaignNumbers(
     campaignId: string,
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextAfter` of the page before. */
+      /** The `nextAfter` of the previous page. */
       after?: number;
     },
     options?: CallOptions,
@@ -1581,11 +1583,12 @@ export class Operations {
   }
 
   /**
-   * Add to a campaign's list
+   * Add to a contact list
    *
-   * The body is a list as for uploading one, such as the corrected rows of `rejected.csv`. Its numbers
-   * come behind the others; one that the campaign has already is a duplicate, and stays as it is. A
-   * draft takes them, and a paused campaign that is no run. Needs the scope `notices:send`.
+   * Appends numbers to the campaign's contact list. The body has the same format as an upload, for
+   * example the corrected rows of `rejected.csv`. A number that is already listed counts as a
+   * duplicate and is unchanged. The campaign must be a draft, or a paused campaign that is not a run
+   * of a recurring one. Requires the `notices:send` scope.
    */
   addCampaignNumbers(
     campaignId: string,
@@ -1602,13 +1605,14 @@ export class Operations {
   }
 
   /**
-   * Upload a campaign's list
+   * Upload a contact list
    *
-   * The body is a CSV, text or .xlsx file of at most 16 MiB: a header; a column `number`
-   * (or `phone`, `mobile`, `号码`, `手机号` and similar); a column for each `{name}` of the contents;
-   * `userdata` and `area` (an area code) if you like. It replaces the list before. A row that cannot be called is
-   * not taken: `rejected.csv` gives it back with the reason. A draft takes it, and a paused recurring
-   * campaign, for its runs from then on. Needs the scope `notices:send`.
+   * Replaces the campaign's contact list. The body is a CSV, text or .xlsx file of at most 16 MiB
+   * with a header row. It needs a `number` column (or `phone`, `mobile`, `号码`, `手机号` and similar)
+   * and a column for each `{name}` in the contents. `userdata` and `area` (an area code) are
+   * optional. Rows that cannot be called are listed in `rejected.csv` with the reason. The campaign
+   * must be a draft, or a paused recurring campaign whose later runs use the new list. Requires the
+   * `notices:send` scope.
    */
   uploadCampaignNumbers(
     campaignId: string,
@@ -1627,8 +1631,8 @@ export class Operations {
   /**
    * Download a campaign's numbers
    *
-   * All of them as CSV: number, userdata, state, result, rule, calls, nextAt. Needs the scope
-   * `calls:read`.
+   * Returns all numbers as CSV with the columns number, userdata, state, result, rule, calls and
+   * nextAt. Requires the `calls:read` scope.
    */
   downloadCampaignNumbers(
     campaignId: string,
@@ -1642,10 +1646,10 @@ export class Operations {
   }
 
   /**
-   * Preview a campaign's list
+   * Preview a contact list
    *
-   * Reads a file as an upload does and stores nothing. Returns its columns, the first rows as they will
-   * be spoken, counts and rejected rows. Needs the scope `notices:send`.
+   * Parses a file as an upload would, without storing it. Returns its columns, the first rows as
+   * they will be spoken, counts and rejected rows. Requires the `notices:send` scope.
    */
   previewCampaignNumbers(
     campaignId: string,
@@ -1664,8 +1668,8 @@ export class Operations {
   /**
    * Pause a campaign
    *
-   * No further number is called until it is resumed; calls that are under way go on to their end.
-   * A second time changes nothing. Needs the scope `notices:send`.
+   * Stops dialling until the campaign is resumed. Calls in progress continue. Repeating the request
+   * has no effect. Requires the `notices:send` scope.
    */
   pauseCampaign(
     campaignId: string,
@@ -1679,12 +1683,12 @@ export class Operations {
   }
 
   /**
-   * Try a campaign dry
+   * Dry-run a campaign
    *
-   * What it would do, if it went on now, nobody answered and lines were free: who would be called
-   * now, who in which hour, who not and by which rule, and whom the gate would refuse. A recurring one
-   * is asked about its next time. It asks about every number that waits and changes nothing. Needs the
-   * scope `calls:read`.
+   * Evaluates every pending number as if the campaign ran now, lines were free and no call were
+   * answered. Shows which numbers would be called now, called later (by hour), skipped by a campaign
+   * rule or rejected by the outbound policy. A recurring campaign is evaluated for its next run.
+   * Nothing is changed. Requires the `calls:read` scope.
    */
   planCampaign(
     campaignId: string,
@@ -1698,11 +1702,11 @@ export class Operations {
   }
 
   /**
-   * Download the rows that were not taken
+   * Download rejected rows
    *
-   * The rows of the last list that were rejected, as CSV in the list's own columns, with
-   * `rejectedReason` and `rejectedLine` behind them. Corrected, the file can be added to the list as it
-   * is: these two are passed over. Needs the scope `calls:read`.
+   * Returns the rejected rows of the last upload as CSV: the original columns, then `rejectedReason`
+   * and `rejectedLine`. You can correct the file and add it to the list; these two columns are
+   * ignored. Requires the `calls:read` scope.
    */
   downloadCampaignRejected(
     campaignId: string,
@@ -1716,10 +1720,10 @@ export class Operations {
   }
 
   /**
-   * Read a campaign's report
+   * Get a campaign report
    *
-   * What came of it so far: numbers and calls by what they came to, how long was talked, and the
-   * calls of each hour. Needs the scope `calls:read`.
+   * Returns the results so far: numbers and calls by outcome, talk time and calls per hour. Requires
+   * the `calls:read` scope.
    */
   getCampaignReport(
     campaignId: string,
@@ -1733,10 +1737,10 @@ export class Operations {
   }
 
   /**
-   * Download a campaign's report
+   * Download a campaign report
    *
-   * The calls of each hour and of all, as CSV: hour, calls, answered, confirmed, talkSeconds; hours
-   * in the campaign's own zone. Needs the scope `calls:read`.
+   * Returns hourly and total figures as CSV with the columns hour, calls, answered, confirmed and
+   * talkSeconds. Hours are in the campaign's time zone. Requires the `calls:read` scope.
    */
   downloadCampaignReport(
     campaignId: string,
@@ -1752,8 +1756,8 @@ export class Operations {
   /**
    * Resume a campaign
    *
-   * A paused campaign goes on where it was. A second time changes nothing. Needs the scope
-   * `notices:send`.
+   * Continues a paused campaign where it stopped. Repeating the request has no effect. Requires the
+   * `notices:send` scope.
    */
   resumeCampaign(
     campaignId: string,
@@ -1769,8 +1773,8 @@ export class Operations {
   /**
    * Start a campaign
    *
-   * From now on its numbers are called as its rules say; of a recurring one, a run begins each
-   * time that it comes round. A second time changes nothing. Needs the scope `notices:send`.
+   * Starts dialling according to the campaign's rules. A recurring campaign starts a run at each
+   * scheduled time. Repeating the request has no effect. Requires the `notices:send` scope.
    */
   startCampaign(
     campaignId: string,
@@ -1784,9 +1788,9 @@ export class Operations {
   }
 
   /**
-   * List schedules of exports
+   * List export schedules
    *
-   * The account's schedules, newest first. Needs the scope `calls:read`.
+   * Returns the account's export schedules, newest first. Requires the `calls:read` scope.
    */
   listCdrExportSchedules(
     options?: CallOptions,
@@ -1799,10 +1803,10 @@ export class Operations {
   }
 
   /**
-   * Schedule exports
+   * Create an export schedule
    *
-   * At each of the times an export is ordered of the calls that began since the one before; it
-   * begins when none of these is under way any more. Needs the scope `calls:read`.
+   * At each scheduled time, exports the calls that started since the previous export. The export
+   * starts once all of those calls have ended. Requires the `calls:read` scope.
    */
   createCdrExportSchedule(
     body: t.CdrExportScheduleOrder,
@@ -1818,9 +1822,9 @@ export class Operations {
   }
 
   /**
-   * Delete a schedule of exports
+   * Delete an export schedule
    *
-   * The exports that came from it stay. Needs the scope `calls:read`.
+   * Existing exports are kept. Requires the `calls:read` scope.
    */
   deleteCdrExportSchedule(
     scheduleId: string,
@@ -1836,14 +1840,14 @@ export class Operations {
   /**
    * List exports
    *
-   * The account's exports and pushes of ranges with their progress, newest first. Needs the scope
-   * `calls:read`.
+   * Returns the account's exports and range pushes with their progress, newest first. Requires the
+   * `calls:read` scope.
    */
   listCdrExports(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -1857,12 +1861,11 @@ export class Operations {
   }
 
   /**
-   * Export call detail records
+   * Export CDRs
    *
-   * Everything that the conditions pick, newest first, without a limit, written in the background:
-   * as CSV or XLSX (a row a leg, further worksheets where one is full) or as JSON Lines (a record a
-   * line). What the credential may not see (masked numbers, recordings) is not in the file. Needs
-   * the scope `calls:read`.
+   * Exports all matching records in the background, newest first. CSV and XLSX have one row per leg,
+   * and XLSX adds worksheets as needed. JSON Lines has one record per line. Data that the credential
+   * cannot read (masked numbers, recordings) is omitted. Requires the `calls:read` scope.
    */
   createCdrExport(
     body: t.CdrExportOrder,
@@ -1878,9 +1881,9 @@ export class Operations {
   }
 
   /**
-   * Read an export
+   * Get an export
    *
-   * How far it is, and once it is ready a fresh link to its file. Needs the scope `calls:read`.
+   * Returns the progress and, once ready, a new download link. Requires the `calls:read` scope.
    */
   getCdrExport(
     exportId: string,
@@ -1896,8 +1899,7 @@ export class Operations {
   /**
    * Cancel an export
    *
-   * It is written no further, and its file is deleted soon. A second time changes nothing. Needs
-   * the scope `calls:read`.
+   * Stops the export and soon deletes its file. Idempotent. Requires the `calls:read` scope.
    */
   cancelCdrExport(
     exportId: string,
@@ -1913,13 +1915,13 @@ export class Operations {
   /**
    * Download an export
    *
-   * The file itself, or the part that `Range` asks for. Needs the scope `calls:read`, and those
-   * besides with which it was ordered: `numbers:read`, `recordings:read`.
+   * Returns the file, or the part specified by `Range`. Requires the `calls:read` scope, plus
+   * `numbers:read` and `recordings:read` if the export was created with them.
    */
   getCdrExportFile(
     exportId: string,
     parameters?: {
-      /** The part that is asked for, `bytes=0-65535`; one range. */
+      /** A single byte range, such as `bytes=0-65535`. */
       range?: string;
     },
     options?: CallOptions,
@@ -1934,46 +1936,48 @@ export class Operations {
   }
 
   /**
-   * Search call detail records
+   * Search CDRs
    *
-   * The account's conversations that are over, of every kind, newest first, page by page; each once,
-   * at the first of its legs that the conditions pick. Conditions are joined by "and". `requestId`,
-   * `to`, `agent`, `queue`, `from`, `application` and the time are answered from an index, however
-   * many records there are; the others look at up to 50,000 records a page, give what was found, and
-   * say in `scannedUntil` how far they came: `nextCursor` goes on from there. Nothing is counted.
-   * Needs the scope `calls:read`.
+   * Returns a page of the account's ended conversations of all types, newest first. Each appears
+   * once, at its first matching leg. Filters are combined with AND. `requestId`, `to`, `agent`,
+   * `queue`, `from`, `application` and the time range use an index. Other filters scan up to 50,000
+   * records per page; `scannedUntil` shows where the scan stopped, and `nextCursor` continues it. No
+   * total is returned. Requires the `calls:read` scope.
    */
   listCdrs(
     parameters?: {
-      /** Of this application. */
+      /** Filter by application. */
       application?: string;
-      /** Of this request. */
+      /** Filter by request ID. */
       requestId?: string;
-      /** Of this kind. */
+      /** Filter by call type. */
       callType?: t.CallType;
-      /** One of whose legs called this number, in any form: a click's caller or callee. */
+      /**
+       * Filter by any leg's called number, in any format. Matches both the caller and the callee of
+       * a click-to-call.
+       */
       to?: string;
-      /** One of whose legs showed this line number, in any form. */
+      /** Filter by any leg's caller ID, in any format. */
       from?: string;
-      /** One of whose legs called the agent of this number (`agentNo`). */
+      /** Filter by any leg's agent number (`agentNo`). */
       agent?: string;
-      /** One of whose legs came through the queue of this name. */
+      /** Filter by any leg's queue name. */
       queue?: string;
-      /** One of whose legs was last dialled on this trunk. */
+      /** Filter by any leg's last trunk. */
       trunk?: string;
-      /** One of whose legs has this cause. */
+      /** Filter by any leg's cause. */
       cause?: t.CallCause;
-      /** 0 the callee answered, 1 not. */
+      /** 0 if the callee answered, otherwise 1. */
       result?: number;
-      /** Click-to-call that ended so, 0 to 5. */
+      /** Filter by click-to-call hang-up reason, 0 to 5. */
       byeType?: number;
-      /** Begun at this time or later (RFC 3339). */
+      /** Started at or after this time (RFC 3339). */
       since?: Date | string;
-      /** Begun before this time (RFC 3339). */
+      /** Started before this time (RFC 3339). */
       until?: Date | string;
-      /** The most records to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -1987,11 +1991,11 @@ export class Operations {
   }
 
   /**
-   * Push call detail records again
+   * Resend CDRs in bulk
    *
-   * As callbacks `{"cdrs":[…]}` of up to 500 records each to the `cdr_url` of their applications:
-   * those of `ids` at once, or else a range of any length in the background. Needs the scope
-   * `deliveries:resend`.
+   * Sends `{"cdrs":[…]}` callbacks of up to 500 records to each application's `cdr_url`. Records
+   * listed in `ids` are sent immediately. A range of any length is sent in the background. Requires
+   * the `deliveries:resend` scope.
    */
   pushCdrs(
     body: t.CdrPush,
@@ -2007,10 +2011,10 @@ export class Operations {
   }
 
   /**
-   * Read a call detail record
+   * Get a CDR
    *
-   * By its `conversationSid`, or by the `callSid` or `callid` of any of its legs. Needs the scope
-   * `calls:read`.
+   * Finds a call detail record by its `conversationSid`, or by the `callSid` or `callid` of any leg.
+   * Requires the `calls:read` scope.
    */
   getCdr(
     cdrId: string,
@@ -2024,11 +2028,11 @@ export class Operations {
   }
 
   /**
-   * Push a call detail record again
+   * Resend a CDR
    *
-   * What was sent of it is sent again, with the same `webhook-id` and body and a fresh round of
-   * retries. Where nothing was sent, for there was no address then, its record goes to the
-   * application's `cdr_url`. Needs the scope `deliveries:resend`.
+   * Resends the record's callbacks with the same `webhook-id` and body, and restarts their retries.
+   * If none was sent because no URL was set, the record goes to the application's `cdr_url`.
+   * Requires the `deliveries:resend` scope.
    */
   pushCdr(
     cdrId: string,
@@ -2042,10 +2046,10 @@ export class Operations {
   }
 
   /**
-   * Read a conversation's events
+   * Get a conversation's events
    *
-   * Every event of a conversation that is over, in order. `getTimeline` says more, and says it of
-   * conversations that are not over too. Needs the scope `calls:read`.
+   * Returns all events of an ended conversation, in order. `getTimeline` has more detail and also
+   * covers conversations that have not ended. Requires the `calls:read` scope.
    */
   getConversation(
     conversationId: string,
@@ -2059,12 +2063,11 @@ export class Operations {
   }
 
   /**
-   * Follow a conversation
+   * Stream a conversation's timeline
    *
-   * As server-sent events: first what has happened, then what happens, then how its callbacks were
-   * taken, and `end`. It may be followed from the moment that its request was accepted. At the limit of
-   * streams of the account or the conversation it is refused with `too_many_streams`. Needs the scope
-   * `calls:read`.
+   * Sends server-sent events: past events, live events, callback results and finally `end`. The
+   * stream is available as soon as the request is accepted. Fails with `too_many_streams` at the
+   * account's or conversation's stream limit. Requires the `calls:read` scope.
    */
   followTimeline(
     conversationId: string,
@@ -2078,20 +2081,20 @@ export class Operations {
   }
 
   /**
-   * Read a conversation's SIP messages
+   * Get a conversation's SIP trace
    *
-   * What went between us and the carrier, while the conversation runs, and afterwards if its
-   * messages were kept: usually those of calls that failed. Credentials are removed. Who the
-   * carrier is and where it can be reached is not shown: hosts, addresses and what else is not
-   * known to be harmless stand as `…`, and the addresses are ones that are reserved for
-   * documentation. Needs the scope `calls:read`.
+   * Returns the SIP messages exchanged with the carrier. They are available during the conversation,
+   * and afterwards if they were stored, usually for failed calls. Credentials are removed and the
+   * carrier is hidden: hosts, addresses and other values not known to be safe appear as `…` or as
+   * addresses reserved for documentation. Requires the `calls:read` scope.
    *
-   * 404 with the code `sip_trace_not_kept` says which setting of the node keeps them.
+   * If the trace was not stored, a 404 with the code `sip_trace_not_kept` names the setting that
+   * controls this.
    */
   getConversationSip(
     conversationId: string,
     parameters?: {
-      /** How they are given; `json` where nothing is said. */
+      /** The output format. Default: `json`. */
       format?: t.SipFormat;
     },
     options?: CallOptions,
@@ -2105,12 +2108,12 @@ export class Operations {
   }
 
   /**
-   * Read a conversation's timeline
+   * Get a conversation's timeline
    *
-   * Everything of one conversation of any kind in one ordered story, waiting, under way or over: the
-   * request that caused it, the gate's decision, what happened to each leg, prompts and keys, what the
-   * media were like, recordings, and every try at every callback. Needs the scope `calls:read`;
-   * recordings and callbacks are shown to whoever may read them.
+   * Returns the ordered history of a queued, active or ended conversation of any type: the request,
+   * the policy decision, leg events, prompts, key presses, media quality, recordings and callback
+   * attempts. Requires the `calls:read` scope. Recordings and callbacks are included only if the
+   * credential can read them.
    */
   getTimeline(
     conversationId: string,
@@ -2124,18 +2127,18 @@ export class Operations {
   }
 
   /**
-   * List numbers not to be called
+   * List do-not-call numbers
    *
-   * The account's list, newest first, page by page; or one number of it, to see whether it is
-   * there. Needs the scope `calls:read`.
+   * Returns a page of the account's do-not-call list, newest first. Filter by number to check
+   * whether it is listed. Requires the `calls:read` scope.
    */
   listDoNotCall(
     parameters?: {
-      /** Only this number, in any spelling. */
+      /** Filter by number, in any format. */
       number?: string;
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -2149,11 +2152,12 @@ export class Operations {
   }
 
   /**
-   * Add a number not to be called
+   * Add a do-not-call number
    *
-   * From the answer on no notice, batch or campaign of the account dials the number; a call that
-   * is under way goes on. A number that is there stays as it is. Captchas and clicks do not ask
-   * the list: their callees have just asked for the call. Needs the scope `notices:send`.
+   * Once this request returns, the account's notifications, batches and campaigns no longer dial the
+   * number. A call in progress continues. An existing entry is unchanged. Verification codes and
+   * click-to-call ignore the list, because the callee requested the call. Requires the
+   * `notices:send` scope.
    */
   addDoNotCall(
     body: t.NewDoNotCall,
@@ -2170,8 +2174,8 @@ export class Operations {
   /**
    * Preview a do-not-call file
    *
-   * Reads a file as an upload does and stores nothing. Returns its columns, first numbers, counts and
-   * rejected rows. Needs the scope `notices:send`.
+   * Parses a file as an upload would, without storing it. Returns its columns, first numbers, counts
+   * and rejected rows. Requires the `notices:send` scope.
    */
   previewDoNotCall(
     body: Binary,
@@ -2187,11 +2191,11 @@ export class Operations {
   }
 
   /**
-   * Upload numbers not to be called
+   * Upload do-not-call numbers
    *
-   * The body is a CSV, text or .xlsx file of at most 16 MiB. Number columns are found by their headers
-   * or contents. Every phone number is listed, or its row is reported in `reasons`. Needs the scope
-   * `notices:send`.
+   * The body is a CSV, text or .xlsx file of at most 16 MiB. Number columns are detected by their
+   * headers or contents. Each phone number is either added or reported in `reasons`. Requires the
+   * `notices:send` scope.
    */
   uploadDoNotCall(
     body: Binary,
@@ -2207,10 +2211,10 @@ export class Operations {
   }
 
   /**
-   * Remove a number not to be called
+   * Remove a do-not-call number
    *
-   * The number may be called again; campaigns that have closed it do not come back to it. Needs
-   * the scope `notices:send`.
+   * Allows calls to the number again. Campaigns that already skipped it do not retry it. Requires
+   * the `notices:send` scope.
    */
   removeDoNotCall(
     number: string,
@@ -2227,7 +2231,7 @@ export class Operations {
    * Simulate a call through a flow
    *
    * Runs a stored or draft flow until it needs another input. To continue, send the request again
-   * with that input added. Makes no call and no HTTP request. Needs the scope `settings:read`.
+   * with that input added. Makes no call and no HTTP request. Requires the `settings:read` scope.
    */
   simulateFlow(
     body: t.FlowSimulationRequest,
@@ -2245,7 +2249,7 @@ export class Operations {
    * Validate a flow
    *
    * Lists a draft's problems, including unknown references and routing loops, without saving it.
-   * Type errors come first, one per step. Needs the scope `settings:read`.
+   * Type errors come first, one per step. Requires the `settings:read` scope.
    */
   validateFlow(
     body: t.FlowDraft,
@@ -2262,13 +2266,13 @@ export class Operations {
   /**
    * List flows
    *
-   * A flow is what callers go through first (IVR): steps that speak, ask and lead to one another. Steps that nobody comes to and rounds without an end are refused.
+   * A flow is an IVR made of linked steps that play messages and collect input. Unreachable steps and endless loops are rejected.
    */
   listFlows(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -2284,12 +2288,12 @@ export class Operations {
   /**
    * Delete a flow
    *
-   * Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
    */
   deleteFlow(
     flow: string,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
     },
     options?: CallOptions,
@@ -2304,9 +2308,9 @@ export class Operations {
   }
 
   /**
-   * Read a flow
+   * Get a flow
    *
-   * A flow is what callers go through first (IVR): steps that speak, ask and lead to one another. Steps that nobody comes to and rounds without an end are refused.
+   * A flow is an IVR made of linked steps that play messages and collect input. Unreachable steps and endless loops are rejected.
    */
   getFlow(
     flow: string,
@@ -2320,19 +2324,19 @@ export class Operations {
   }
 
   /**
-   * Make or change a flow
+   * Create or update a flow
    *
-   * Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
    */
   putFlow(
     flow: string,
     body: t.FlowDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -2348,9 +2352,9 @@ export class Operations {
   }
 
   /**
-   * Take a flow out of its file set
+   * Detach a flow from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachFlow(
     flow: string,
@@ -2367,7 +2371,7 @@ export class Operations {
    * Roll back a flow
    *
    * Validates an earlier document and saves it as a new version. Calls in progress keep their
-   * version. Needs the scope `settings:write`.
+   * version. Requires the `settings:write` scope.
    */
   rollBackFlow(
     flow: string,
@@ -2391,7 +2395,7 @@ export class Operations {
   /**
    * List a flow's versions
    *
-   * The last 50 versions with their documents. Needs the scope `settings:read`.
+   * Returns the last 50 versions with their documents. Requires the `settings:read` scope.
    */
   listFlowVersions(
     flow: string,
@@ -2407,13 +2411,13 @@ export class Operations {
   /**
    * List inbound numbers
    *
-   * An inbound number is one under which the account can be called. The operator gives and takes it; the account says where its calls go.
+   * An inbound number receives calls for the account. The operator assigns and removes it. The account chooses where its calls go.
    */
   listInboundNumbers(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -2429,12 +2433,12 @@ export class Operations {
   /**
    * Delete an inbound number
    *
-   * Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
    */
   deleteInboundNumber(
     inboundNumber: string,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
     },
     options?: CallOptions,
@@ -2449,9 +2453,9 @@ export class Operations {
   }
 
   /**
-   * Read an inbound number
+   * Get an inbound number
    *
-   * An inbound number is one under which the account can be called. The operator gives and takes it; the account says where its calls go.
+   * An inbound number receives calls for the account. The operator assigns and removes it. The account chooses where its calls go.
    */
   getInboundNumber(
     inboundNumber: string,
@@ -2465,19 +2469,19 @@ export class Operations {
   }
 
   /**
-   * Make or change an inbound number
+   * Create or update an inbound number
    *
-   * Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
    */
   putInboundNumber(
     inboundNumber: string,
     body: t.InboundNumberDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -2493,9 +2497,9 @@ export class Operations {
   }
 
   /**
-   * Take an inbound number out of its file set
+   * Detach an inbound number from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachInboundNumber(
     inboundNumber: string,
@@ -2511,7 +2515,7 @@ export class Operations {
   /**
    * List invitations
    *
-   * Without their links. Needs the scope `users:manage`.
+   * Links are not returned. Requires the `users:manage` scope.
    */
   listInvitations(
     options?: CallOptions,
@@ -2526,10 +2530,10 @@ export class Operations {
   /**
    * Invite a user
    *
-   * Gives a link by which they set their password. Where the platform sends mail it goes to them, too, in
-   * Chinese or as `Accept-Language` says. It holds for a week and is good once; a second invitation takes
-   * the first one's place. An account has at most 1,000 users, those included who are invited. Needs the
-   * scope `users:manage`.
+   * Returns a link where the user sets a password. If email is configured, the link is also emailed
+   * in the `Accept-Language` language (Chinese by default). The link is valid for one week and one
+   * use. A new invitation replaces the previous one. An account can have at most 1,000 users,
+   * including invited users. Requires the `users:manage` scope.
    */
   inviteUser(
     body: t.NewInvitation,
@@ -2547,7 +2551,7 @@ export class Operations {
   /**
    * Accept a link
    *
-   * Sets the password of whom it is for, and signs them in as `signIn` does. The link is used up.
+   * Sets the recipient's password, signs them in as `signIn` does, and consumes the link.
    */
   acceptLink(
     body: t.Acceptance,
@@ -2563,9 +2567,9 @@ export class Operations {
   }
 
   /**
-   * Look at a link
+   * Inspect a link
    *
-   * Says for whom an invitation or a link to set another password is, without using it.
+   * Returns the recipient of an invitation or password reset link, without consuming the link.
    */
   lookAtLink(
     body: t.LinkToken,
@@ -2581,9 +2585,9 @@ export class Operations {
   }
 
   /**
-   * Withdraw an invitation
+   * Revoke an invitation
    *
-   * Needs the scope `users:manage`.
+   * The invitation link stops working. Requires the `users:manage` scope.
    */
   withdrawInvitation(
     invitationId: string,
@@ -2597,10 +2601,10 @@ export class Operations {
   }
 
   /**
-   * List queues of background work
+   * List job queues
    *
-   * How much waits and runs on all nodes, how it went, and what went wrong last. Needs the
-   * operator's token.
+   * Returns each queue's pending and running jobs across all nodes, its results and its last error.
+   * Requires the operator token.
    */
   listJobs(
     options?: CallOptions,
@@ -2615,14 +2619,14 @@ export class Operations {
   /**
    * List dead letters
    *
-   * Background work that was given up: it kept failing, or its process ended in its midst again
-   * and again. Needs the operator's token.
+   * Returns background jobs that were abandoned after repeated failures or process crashes. Requires
+   * the operator token.
    */
   listDeadLetters(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -2638,8 +2642,8 @@ export class Operations {
   /**
    * Delete a dead letter
    *
-   * It is forgotten, and how often its work failed. What comes again by a schedule does so. Needs
-   * the operator's token.
+   * Deletes the entry and its failure count. Scheduled jobs keep their schedule. Requires the
+   * operator token.
    */
   deleteDeadLetter(
     deadLetterId: string,
@@ -2653,10 +2657,10 @@ export class Operations {
   }
 
   /**
-   * Run a dead letter again
+   * Retry a dead letter
    *
-   * It leaves the list and is tried at once; one more failure brings it back. An export that had
-   * failed is written again. Needs the operator's token.
+   * Removes the job from the list and runs it immediately. One more failure returns it to the list.
+   * A failed export is written again. Requires the operator token.
    */
   runDeadLetter(
     deadLetterId: string,
@@ -2672,14 +2676,14 @@ export class Operations {
   /**
    * List cron schedules
    *
-   * The recurring campaigns and exports of all accounts, and when each comes next. Needs the
-   * operator's token.
+   * Returns the recurring campaigns and exports of all accounts with their next run times. Requires
+   * the operator token.
    */
   listJobSchedules(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -2695,7 +2699,7 @@ export class Operations {
   /**
    * Run a job now
    *
-   * Beside its schedule. Needs the operator's token.
+   * Runs the job in addition to its schedule. Requires the operator token.
    */
   runJob(
     jobQueue: string,
@@ -2711,12 +2715,12 @@ export class Operations {
   /**
    * List live conversations
    *
-   * The account's conversations of every kind that are under way, on whichever node, newest first. Those
-   * that still wait in the queue are not among them. Needs the scope `calls:read`.
+   * Returns the account's active conversations of all types on all nodes, newest first. Queued
+   * conversations are excluded. Requires the `calls:read` scope.
    */
   listLiveConversations(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
     },
     options?: CallOptions,
@@ -2730,9 +2734,9 @@ export class Operations {
   }
 
   /**
-   * Read who you are
+   * Get the current user
    *
-   * The signed-in user, with the role and the scopes that they have now.
+   * Returns the signed-in user with their current role and scopes.
    */
   getMe(
     options?: CallOptions,
@@ -2747,7 +2751,7 @@ export class Operations {
   /**
    * Get a PhoneKit token for my agent
    *
-   * For the agent whose `user` is the signed-in user.
+   * Returns a token for the agent whose `user` is the signed-in user.
    */
   mintAgentToken(
     options?: CallOptions,
@@ -2762,7 +2766,7 @@ export class Operations {
   /**
    * Change your password
    *
-   * Your other sessions end.
+   * Also ends your other sessions.
    */
   changeMyPassword(
     body: t.NewPassword,
@@ -2777,9 +2781,9 @@ export class Operations {
   }
 
   /**
-   * Remove the second factor
+   * Turn off two-factor authentication
    *
-   * Signing in needs the password only.
+   * Afterwards, sign-in requires only the password.
    */
   removeSecondFactor(
     body: t.OwnPassword,
@@ -2794,10 +2798,10 @@ export class Operations {
   }
 
   /**
-   * Begin a second factor
+   * Set up two-factor authentication
    *
-   * Gives the secret for an authenticator app (TOTP, RFC 6238). It counts once it is confirmed. Takes your
-   * password, so that nobody who has copied an access token locks you out.
+   * Returns the secret for an authenticator app (TOTP, RFC 6238). It takes effect once confirmed.
+   * Your password is required, so that a stolen access token cannot lock you out.
    */
   beginSecondFactor(
     body: t.OwnPassword,
@@ -2812,10 +2816,10 @@ export class Operations {
   }
 
   /**
-   * Confirm the second factor
+   * Confirm two-factor authentication
    *
-   * By the app's first code. From now on signing in needs one; ten recovery codes stand in for a lost
-   * app.
+   * Send the first code from the app. From then on, sign-in requires a code. Returns ten recovery
+   * codes to use if you lose the app.
    */
   confirmSecondFactor(
     body: t.FirstCode,
@@ -2830,15 +2834,15 @@ export class Operations {
   }
 
   /**
-   * List recordings' documents
+   * List audio file documents
    *
-   * A recording of a media library as files have it, and who manages it. It is named by its application and itself, `{appid}/{mediaName}`, with `%2F` for the slash in paths. Its sound is not here: the operations on media take and give it.
+   * An audio file's resource document and its manager. Its key is `{appid}/{mediaName}`, with the slash written as `%2F` in paths. Use the media operations to upload or download the audio.
    */
   listMediaDocuments(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -2852,9 +2856,9 @@ export class Operations {
   }
 
   /**
-   * Read a recording's document
+   * Get an audio file document
    *
-   * A recording of a media library as files have it, and who manages it. It is named by its application and itself, `{appid}/{mediaName}`, with `%2F` for the slash in paths. Its sound is not here: the operations on media take and give it.
+   * An audio file's resource document and its manager. Its key is `{appid}/{mediaName}`, with the slash written as `%2F` in paths. Use the media operations to upload or download the audio.
    */
   getMediaDocument(
     recording: string,
@@ -2868,19 +2872,19 @@ export class Operations {
   }
 
   /**
-   * Make or change a recording's document
+   * Create or update an audio file document
    *
-   * Replaces the recording's document, or makes one: of a file that the account has in one of its libraries already, named by its `sha256`. Other files are uploaded, or come with `yunling apply`. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces an audio file's document. `sha256` must identify a file that is already in one of the account's libraries. Add new files by upload or with `yunling apply`. Use `plan=true` to preview the changes without applying them.
    */
   putMediaDocument(
     recording: string,
     body: t.MediaDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -2896,9 +2900,9 @@ export class Operations {
   }
 
   /**
-   * Take a recording's document out of its file set
+   * Detach an audio file document from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachMediaDocument(
     recording: string,
@@ -2912,10 +2916,11 @@ export class Operations {
   }
 
   /**
-   * Remove an operator's second factor
+   * Reset an operator's two-factor authentication
    *
-   * For who runs the platform and has lost it: operators are users of no account, so nobody else manages
-   * them. They sign in with the password alone until they set another. For the platform's operator.
+   * Use this when an operator has lost their authenticator; operators belong to no account that
+   * could manage them. They sign in with only their password until they set it up again. For
+   * platform operators only.
    */
   removeOperatorSecondFactor(
     email: string,
@@ -2929,15 +2934,15 @@ export class Operations {
   }
 
   /**
-   * Read the overview
+   * Get the account overview
    *
-   * How the account's calls go: what is under way, calls by the hour, callbacks that do not get through,
-   * and what failed last, with the reason in words. Quick however many calls there were. Needs the scope
-   * `calls:read`; callbacks are shown to whoever may read them.
+   * Returns active calls, calls per hour, failing callbacks and recent failures with their reasons.
+   * The response time does not depend on call volume. Requires the `calls:read` scope. Callbacks are
+   * included only if the credential can read them.
    */
   getOverview(
     parameters?: {
-      /** How many hours to show, 1 to 744; 24 where nothing is said. */
+      /** The number of hours to return, 1 to 744. Default: 24. */
       hours?: number;
     },
     options?: CallOptions,
@@ -2951,11 +2956,11 @@ export class Operations {
   }
 
   /**
-   * Ask for a link to set another password
+   * Request a password reset
    *
-   * For who has forgotten theirs. It comes by mail, in Chinese or as `Accept-Language` says, one for each
-   * account that has the address as a user; it holds for a day and is good once. An address that nobody
-   * has is answered the same. Where the platform sends no mail (`getSignInOptions`) this is refused.
+   * Emails one reset link for each account that the address belongs to, in the `Accept-Language`
+   * language (Chinese by default). A link is valid for one day and one use. The response is the same
+   * for an unknown address. Fails if email is not configured (see `getSignInOptions`).
    */
   requestPasswordReset(
     body: t.ForgottenPassword,
@@ -2971,10 +2976,10 @@ export class Operations {
   }
 
   /**
-   * Read the limits in force
+   * Get effective limits
    *
-   * Limits and usual values as they hold for the account now, each with who set it. Needs the scope
-   * `settings:read`.
+   * Returns the account's current limits and defaults, each with its source. Requires the
+   * `settings:read` scope.
    */
   getPolicy(
     options?: CallOptions,
@@ -2987,9 +2992,10 @@ export class Operations {
   }
 
   /**
-   * List the prompt packs
+   * List prompt packs
    *
-   * The voices in which numbers, money, dates and times are spoken. Needs the scope `settings:read`.
+   * Returns the voices used to speak numbers, amounts, dates and times. Requires the `settings:read`
+   * scope.
    */
   listPromptPacks(
     options?: CallOptions,
@@ -3004,7 +3010,7 @@ export class Operations {
   /**
    * List pending queue calls
    *
-   * Includes promised call-backs. Scope `calls:read`.
+   * Includes promised call-backs. Requires the `calls:read` scope.
    */
   getQueueCalls(
     options?: CallOptions,
@@ -3019,8 +3025,8 @@ export class Operations {
   /**
    * Dial a customer into a queue
    *
-   * The customer is dialled once, when the queue is open, an agent is free and no caller waits.
-   * A queue holds at most 10,000 such calls, for up to 10 days. Scope `calls:dial`.
+   * The customer is dialled once, when the queue is open, an agent is free and no caller is waiting.
+   * A queue holds at most 10,000 such calls, for up to 10 days. Requires the `calls:dial` scope.
    */
   createQueueCall(
     body: t.NewQueueCall,
@@ -3038,7 +3044,8 @@ export class Operations {
   /**
    * Cancel a queue call
    *
-   * Works until the customer is dialled. No CDR is written. Scope `calls:dial`.
+   * Cancels a queue call that has not been dialled yet. No CDR is written. Requires the `calls:dial`
+   * scope.
    */
   cancelQueueCall(
     queueCallId: string,
@@ -3054,13 +3061,13 @@ export class Operations {
   /**
    * List queues
    *
-   * A queue is where callers wait for an agent: whom it asks first, what callers hear, how long they wait, and where they go then.
+   * A queue holds callers until an agent is free. It defines the routing strategy, hold audio, maximum wait and overflow destinations.
    */
   listQueues(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -3076,12 +3083,12 @@ export class Operations {
   /**
    * Delete a queue
    *
-   * Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
    */
   deleteQueue(
     queue: string,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
     },
     options?: CallOptions,
@@ -3096,9 +3103,9 @@ export class Operations {
   }
 
   /**
-   * Read a queue
+   * Get a queue
    *
-   * A queue is where callers wait for an agent: whom it asks first, what callers hear, how long they wait, and where they go then.
+   * A queue holds callers until an agent is free. It defines the routing strategy, hold audio, maximum wait and overflow destinations.
    */
   getQueue(
     queue: string,
@@ -3112,19 +3119,19 @@ export class Operations {
   }
 
   /**
-   * Make or change a queue
+   * Create or update a queue
    *
-   * Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
    */
   putQueue(
     queue: string,
     body: t.QueueDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -3140,9 +3147,9 @@ export class Operations {
   }
 
   /**
-   * Take a queue out of its file set
+   * Detach a queue from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachQueue(
     queue: string,
@@ -3158,22 +3165,22 @@ export class Operations {
   /**
    * List recordings
    *
-   * The account's recordings, newest first, page by page. Conditions are joined by "and". Needs
-   * the scope `recordings:read`.
+   * Returns a page of the account's call recordings, newest first. Filters are combined with AND.
+   * Requires the `recordings:read` scope.
    */
   listRecordings(
     parameters?: {
-      /** Of this application. */
+      /** Filter by application. */
       application?: string;
-      /** Of this conversation. */
+      /** Filter by conversation. */
       conversationId?: string;
-      /** Begun at this time or later (RFC 3339). */
+      /** Started at or after this time (RFC 3339). */
       since?: Date | string;
-      /** Begun before this time (RFC 3339). */
+      /** Started before this time (RFC 3339). */
       until?: Date | string;
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -3187,9 +3194,9 @@ export class Operations {
   }
 
   /**
-   * Read what is known of a recording
+   * Get a recording
    *
-   * Needs the scope `recordings:read`.
+   * Returns a call recording's metadata. Requires the `recordings:read` scope.
    */
   getRecording(
     recordingId: string,
@@ -3203,14 +3210,14 @@ export class Operations {
   }
 
   /**
-   * Listen to a recording
+   * Download a recording
    *
-   * The file itself, or the part that `Range` asks for. Needs the scope `recordings:read`.
+   * Returns the audio file, or the part specified by `Range`. Requires the `recordings:read` scope.
    */
   getRecordingAudio(
     recordingId: string,
     parameters?: {
-      /** The part that is asked for, `bytes=0-65535`; one range. */
+      /** A single byte range, such as `bytes=0-65535`. */
       range?: string;
     },
     options?: CallOptions,
@@ -3227,7 +3234,8 @@ export class Operations {
   /**
    * Get the agent report
    *
-   * Calls, handle time and time in each activity, for up to 366 days. Needs the scope `calls:read`.
+   * Calls, handle time and time in each activity, for up to 366 days. Requires the `calls:read`
+   * scope.
    */
   getAgentReport(
     parameters?: {
@@ -3249,7 +3257,7 @@ export class Operations {
   /**
    * Download the agent report
    *
-   * The agent report as CSV, with the same limit. Needs the scope `calls:read`.
+   * The agent report as CSV, with the same limit. Requires the `calls:read` scope.
    */
   downloadAgentReport(
     parameters?: {
@@ -3271,8 +3279,8 @@ export class Operations {
   /**
    * Get the queue report
    *
-   * Service level, abandon rate and handle time by queue and interval. Covers up to 366 days by
-   * day, and 31 days otherwise. Needs the scope `calls:read`.
+   * Service level, abandon rate and handle time by queue and interval. Covers up to 366 days by day,
+   * and 31 days otherwise. Requires the `calls:read` scope.
    */
   getQueueReport(
     parameters?: {
@@ -3298,7 +3306,7 @@ export class Operations {
   /**
    * Download the queue report
    *
-   * The queue report as CSV, with the same limits. Needs the scope `calls:read`.
+   * The queue report as CSV, with the same limits. Requires the `calls:read` scope.
    */
   downloadQueueReport(
     parameters?: {
@@ -3322,34 +3330,34 @@ export class Operations {
   }
 
   /**
-   * List requests
+   * List API requests
    *
-   * The requests that the account's programs made on both interfaces in the last days, newest first; how
-   * many days is the operator's setting `request_log.keep_days`. What people do in the console is not
-   * among them, and of a flood only a part. A request appears within a second or two. Conditions are
-   * joined by "and". Only `requestId` and the time are answered from an index; with others a page looks
-   * at up to 50,000 requests, and may have few or none and yet a `nextCursor`. Needs the scope
-   * `audit:read`.
+   * Returns the account's recent requests to both APIs, newest first. The operator sets the
+   * retention with `request_log.keep_days`. Console actions are excluded, and only some requests are
+   * logged under heavy load. A request appears within about two seconds. Filters are combined with
+   * AND. Only `requestId` and the time range use an index. Other filters scan up to 50,000 requests
+   * per page, so a short or empty page can still have a `nextCursor`. Requires the `audit:read`
+   * scope.
    */
   listRequests(
     parameters?: {
-      /** Whose path begins so. */
+      /** Filter by path prefix. */
       path?: string;
-      /** With this HTTP method. */
+      /** Filter by HTTP method. */
       method?: string;
-      /** With this HTTP status. */
+      /** Filter by HTTP status. */
       status?: number;
-      /** With this `code` or `errorCode`. */
+      /** Filter by `code` or `errorCode`. */
       code?: string;
-      /** An `x-request-id`, or the `requestid` or `conversationSid` that was answered. */
+      /** Filter by `x-request-id`, or by the `requestid` or `conversationSid` returned. */
       requestId?: string;
-      /** Which came at this time or later (RFC 3339). */
+      /** Received at or after this time (RFC 3339). */
       since?: Date | string;
-      /** Which came before this time (RFC 3339). */
+      /** Received before this time (RFC 3339). */
       until?: Date | string;
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -3365,13 +3373,13 @@ export class Operations {
   /**
    * List routes
    *
-   * A route says which trunks carry calls to the numbers with a prefix. For the platform's operator.
+   * A route selects the trunks for numbers with a given prefix. For platform operators only.
    */
   listRoutes(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -3387,12 +3395,12 @@ export class Operations {
   /**
    * Delete a route
    *
-   * Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
    */
   deleteRoute(
     prefix: string,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
     },
     options?: CallOptions,
@@ -3407,9 +3415,9 @@ export class Operations {
   }
 
   /**
-   * Read a route
+   * Get a route
    *
-   * A route says which trunks carry calls to the numbers with a prefix. For the platform's operator.
+   * A route selects the trunks for numbers with a given prefix. For platform operators only.
    */
   getRoute(
     prefix: string,
@@ -3423,19 +3431,19 @@ export class Operations {
   }
 
   /**
-   * Make or change a route
+   * Create or update a route
    *
-   * Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
    */
   putRoute(
     prefix: string,
     body: t.RouteDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -3451,9 +3459,9 @@ export class Operations {
   }
 
   /**
-   * Take a route out of its file set
+   * Detach a route from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachRoute(
     prefix: string,
@@ -3469,13 +3477,13 @@ export class Operations {
   /**
    * List schedules
    *
-   * A schedule says when somebody is there: business hours, holidays, and working days that make up for them.
+   * A schedule defines business hours, holidays and make-up workdays.
    */
   listSchedules(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -3491,12 +3499,12 @@ export class Operations {
   /**
    * Delete a schedule
    *
-   * Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
    */
   deleteSchedule(
     schedule: string,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
     },
     options?: CallOptions,
@@ -3511,9 +3519,9 @@ export class Operations {
   }
 
   /**
-   * Read a schedule
+   * Get a schedule
    *
-   * A schedule says when somebody is there: business hours, holidays, and working days that make up for them.
+   * A schedule defines business hours, holidays and make-up workdays.
    */
   getSchedule(
     schedule: string,
@@ -3527,19 +3535,19 @@ export class Operations {
   }
 
   /**
-   * Make or change a schedule
+   * Create or update a schedule
    *
-   * Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
    */
   putSchedule(
     schedule: string,
     body: t.ScheduleDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -3555,9 +3563,9 @@ export class Operations {
   }
 
   /**
-   * Take a schedule out of its file set
+   * Detach a schedule from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachSchedule(
     schedule: string,
@@ -3573,7 +3581,8 @@ export class Operations {
   /**
    * List your sessions
    *
-   * Where the user who asks is signed in. A user has at most 100 sessions: the next one ends the oldest.
+   * Returns the current user's sessions. A user can have at most 100; a further sign-in ends the
+   * oldest.
    */
   listSessions(
     options?: CallOptions,
@@ -3588,9 +3597,8 @@ export class Operations {
   /**
    * Sign in
    *
-   * With a user's e-mail and password. The answer has an access token for the `Authorization`
-   * header, and sets a cookie that only refreshing sees. What was wrong of a refused pair is not
-   * told.
+   * Authenticates with email and password. Returns an access token for the `Authorization` header
+   * and sets a refresh cookie. An error does not reveal which credential was wrong.
    */
   signIn(
     body: t.Credentials,
@@ -3608,7 +3616,7 @@ export class Operations {
   /**
    * Sign out
    *
-   * Ends a session of the user who asks, at once.
+   * Ends one of the current user's sessions immediately.
    */
   endSession(
     sessionId: string,
@@ -3622,9 +3630,9 @@ export class Operations {
   }
 
   /**
-   * List the ways to sign in
+   * List sign-in options
    *
-   * Besides e-mail and password.
+   * Returns the options available in addition to email and password.
    */
   getSignInOptions(
     options?: CallOptions,
@@ -3640,13 +3648,13 @@ export class Operations {
   /**
    * List sub-accounts
    *
-   * A sub-account is an account below yours, with its own token, applications and call records. Its calls count as yours too: together they are no more at once or a second than yours may be. Needs the scope `accounts:manage`; `Yunling-Account` names it to act in it.
+   * A sub-account has its own token, applications and call records. Its calls count towards the parent account's concurrency and CPS limits. Requires the `accounts:manage` scope. To act in a sub-account, name it in `Yunling-Account`.
    */
   listSubAccounts(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -3660,9 +3668,9 @@ export class Operations {
   }
 
   /**
-   * Make a sub-account
+   * Create a sub-account
    *
-   * Its identifier is minted, and so are its secrets, which are told this once: a repeat with the same `Idempotency-Key` gives the same resource without them.
+   * The ID and secrets are generated. Secrets are returned only once: a retry with the same `Idempotency-Key` returns the same resource without them.
    */
   createSubAccount(
     body: t.AccountDocument,
@@ -3680,12 +3688,12 @@ export class Operations {
   /**
    * Delete a sub-account
    *
-   * Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
    */
   deleteSubAccount(
     subAccount: string,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
     },
     options?: CallOptions,
@@ -3700,9 +3708,9 @@ export class Operations {
   }
 
   /**
-   * Read a sub-account
+   * Get a sub-account
    *
-   * A sub-account is an account below yours, with its own token, applications and call records. Its calls count as yours too: together they are no more at once or a second than yours may be. Needs the scope `accounts:manage`; `Yunling-Account` names it to act in it.
+   * A sub-account has its own token, applications and call records. Its calls count towards the parent account's concurrency and CPS limits. Requires the `accounts:manage` scope. To act in a sub-account, name it in `Yunling-Account`.
    */
   getSubAccount(
     subAccount: string,
@@ -3716,19 +3724,19 @@ export class Operations {
   }
 
   /**
-   * Make or change a sub-account
+   * Create or update a sub-account
    *
-   * Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
    */
   putSubAccount(
     subAccount: string,
     body: t.AccountDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -3744,9 +3752,9 @@ export class Operations {
   }
 
   /**
-   * Take a sub-account out of its file set
+   * Detach a sub-account from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachSubAccount(
     subAccount: string,
@@ -3760,9 +3768,9 @@ export class Operations {
   }
 
   /**
-   * Read the system's status
+   * Get the system status
    *
-   * Nodes, database, disk, calls. For the platform's operator.
+   * Returns the status of nodes, database, disk and calls. For platform operators only.
    */
   getSystem(
     options?: CallOptions,
@@ -3775,28 +3783,28 @@ export class Operations {
   }
 
   /**
-   * List changes as the operator
+   * List audit log entries as the operator
    *
-   * Who changed what in every account and in the platform itself, newest first. For the platform's
-   * operator.
+   * Returns the changes made in all accounts and in the platform itself, newest first. For platform
+   * operators only.
    */
   listSystemAudit(
     parameters?: {
-      /** Only in this account. */
+      /** Filter by account. */
       accountSid?: string;
-      /** Made by somebody whose name holds this. */
+      /** Filter by part of the actor's name. */
       who?: string;
-      /** What was done begins so. */
+      /** Filter by action prefix. */
       action?: string;
-      /** What was changed begins so. */
+      /** Filter by object prefix. */
       object?: string;
-      /** Made at this time or later (RFC 3339). */
+      /** Only changes at or after this time (RFC 3339). */
       since?: Date | string;
-      /** Made before this time (RFC 3339). */
+      /** Only changes before this time (RFC 3339). */
       until?: Date | string;
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -3810,10 +3818,10 @@ export class Operations {
   }
 
   /**
-   * Rotate the account's token
+   * Rotate the account token
    *
-   * The old token authenticates nobody from now on; API keys stay as they are. Needs the
-   * account's token: an API key would get more than it has.
+   * The old token stops working immediately. API keys are unaffected. Requires the account token,
+   * because an API key would gain permissions.
    */
   rotateAccountToken(
     options?: CallOptions,
@@ -3826,15 +3834,15 @@ export class Operations {
   }
 
   /**
-   * List trunks' documents
+   * List trunk documents
    *
-   * How a carrier is reached and what it takes. For the platform's operator.
+   * A trunk's connection settings and capabilities. For platform operators only.
    */
   listTrunkDocuments(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -3848,14 +3856,14 @@ export class Operations {
   }
 
   /**
-   * Delete a trunk's document
+   * Delete a trunk document
    *
-   * Refused with `resource_in_use` while other resources refer to it, and with `conflict` where a file set of `yunling apply` manages it: detach it first. What lies below it goes with it.
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
    */
   deleteTrunkDocument(
     trunk: string,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
     },
     options?: CallOptions,
@@ -3870,9 +3878,9 @@ export class Operations {
   }
 
   /**
-   * Read a trunk's document
+   * Get a trunk document
    *
-   * How a carrier is reached and what it takes. For the platform's operator.
+   * A trunk's connection settings and capabilities. For platform operators only.
    */
   getTrunkDocument(
     trunk: string,
@@ -3886,19 +3894,19 @@ export class Operations {
   }
 
   /**
-   * Make or change a trunk's document
+   * Create or update a trunk document
    *
-   * Replaces the document that has the name, or makes one; the same again changes nothing. Whoever manages it goes on to: the next `yunling apply` of its file merges three ways, keeps what was changed here, and shows as a conflict what was changed on both sides. Secrets stay as they are where they are left out or sent back as they are shown. `application/yaml` takes a file as `yunling apply` does, with this one resource. With `plan=true` nothing is changed and the changes are told.
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
    */
   putTrunkDocument(
     trunk: string,
     body: t.TrunkDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -3914,9 +3922,9 @@ export class Operations {
   }
 
   /**
-   * Take a trunk's document out of its file set
+   * Detach a trunk document from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachTrunkDocument(
     trunk: string,
@@ -3932,8 +3940,8 @@ export class Operations {
   /**
    * List trunks
    *
-   * Every trunk with its state, load and counts, as the node that answers sees them. Needs the
-   * operator's token.
+   * Returns every trunk's state, load and counters, as seen by the responding node. Requires the
+   * operator token.
    */
   listTrunks(
     options?: CallOptions,
@@ -3946,9 +3954,10 @@ export class Operations {
   }
 
   /**
-   * Read a trunk
+   * Get a trunk
    *
-   * Its state, load and counts, as the node that answers sees them. Needs the operator's token.
+   * Returns the trunk's state, load and counters, as seen by the responding node. Requires the
+   * operator token.
    */
   getTrunk(
     name: string,
@@ -3964,10 +3973,10 @@ export class Operations {
   /**
    * Drain a trunk
    *
-   * From now on it gets no new call on any node, within a second; calls on it go on to their end.
-   * It stays so, over restarts, until it is resumed. A second time changes nothing. While every
-   * trunk that a request may use is down or being drained, the request is answered `-6`. Needs the
-   * operator's token.
+   * Within a second, all nodes stop sending new calls to the trunk. Calls in progress continue.
+   * Draining persists across restarts until the trunk is resumed. Repeating the request has no
+   * effect. A call request gets `-6` if all its eligible trunks are down or draining. Requires the
+   * operator token.
    */
   drainTrunk(
     name: string,
@@ -3983,8 +3992,8 @@ export class Operations {
   /**
    * Resume a trunk
    *
-   * It gets calls again. Where it was not being drained, nothing changes. Needs the operator's
-   * token.
+   * Sends new calls to the trunk again. Has no effect unless the trunk is draining. Requires the
+   * operator token.
    */
   resumeTrunk(
     name: string,
@@ -3998,15 +4007,15 @@ export class Operations {
   }
 
   /**
-   * List users' documents
+   * List user documents
    *
-   * A user as files have them, and who manages them. Users are invited, not made here, and their passwords are not shown. Needs the scope `users:manage`.
+   * A user's resource document and its manager. Users are created by invitation, and passwords are never returned. Requires the `users:manage` scope.
    */
   listUserDocuments(
     parameters?: {
-      /** The most rows to give, 1 to 500. */
+      /** The page size, 1 to 500. */
       limit?: number;
-      /** The `nextCursor` of the page before. */
+      /** The `nextCursor` of the previous page. */
       cursor?: string;
     },
     options?: CallOptions,
@@ -4020,9 +4029,9 @@ export class Operations {
   }
 
   /**
-   * Read a user's document
+   * Get a user document
    *
-   * A user as files have them, and who manages them. Users are invited, not made here, and their passwords are not shown. Needs the scope `users:manage`.
+   * A user's resource document and its manager. Users are created by invitation, and passwords are never returned. Requires the `users:manage` scope.
    */
   getUserDocument(
     email: string,
@@ -4036,19 +4045,19 @@ export class Operations {
   }
 
   /**
-   * Make or change a user's document
+   * Create or update a user document
    *
-   * Replaces the user's document, by the rules of the operation that changes a user: nobody gives more than they may do themselves, and the last owner stays one. It makes no user, and takes no password. With `plan=true` nothing is changed and the changes are told.
+   * Replaces the user's document. As when updating a user, you cannot grant permissions that you lack or demote the last owner. It cannot create a user or set a password. Use `plan=true` to preview the changes without applying them.
    */
   putUserDocument(
     email: string,
     body: t.UserDocument,
     parameters?: {
-      /** The `ETag` that is meant, or `*`: another version is refused with `conflict`. */
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
       ifMatch?: number | string;
-      /** `*`: only where there is none of that name, else `already_exists`. */
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
       ifNoneMatch?: "*";
-      /** Only say what would be changed. */
+      /** Returns the planned changes without applying them. */
       plan?: boolean;
     },
     options?: CallOptions,
@@ -4064,9 +4073,9 @@ export class Operations {
   }
 
   /**
-   * Take a user's document out of its file set
+   * Detach a user document from its file set
    *
-   * From now on the console manages it, and the file set's `--prune` leaves it alone. A file that still names it takes it back when it is applied.
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
    */
   detachUserDocument(
     email: string,
@@ -4082,8 +4091,8 @@ export class Operations {
   /**
    * List users
    *
-   * All of them: an account has at most 1,000, those included who are invited. Needs the scope
-   * `users:manage`.
+   * Returns all users. An account can have at most 1,000, including invited users. Requires the
+   * `users:manage` scope.
    */
   listUsers(
     options?: CallOptions,
@@ -4096,10 +4105,10 @@ export class Operations {
   }
 
   /**
-   * Remove a user
+   * Delete a user
    *
-   * Their sessions end at once. Whom a resource document names cannot be removed here, but disabled.
-   * Needs the scope `users:manage`.
+   * The user's sessions end immediately. A user defined in a resource document can be disabled here,
+   * but not deleted. Requires the `users:manage` scope.
    */
   removeUser(
     email: string,
@@ -4113,10 +4122,10 @@ export class Operations {
   }
 
   /**
-   * Change a user
+   * Update a user
    *
-   * It counts at once, in sessions that are open too. Nobody gives more than they may do themselves,
-   * and the last owner stays one. Needs the scope `users:manage`.
+   * Changes apply immediately, including to open sessions. You cannot grant permissions that you
+   * lack, or demote the last owner. Requires the `users:manage` scope.
    */
   changeUser(
     email: string,
@@ -4132,11 +4141,11 @@ export class Operations {
   }
 
   /**
-   * Make a link to set another password
+   * Create a password reset link
    *
-   * For who has forgotten it. It holds for a day and is good once. Where the platform sends mail it goes
-   * to the user, in Chinese or as `Accept-Language` says; else hand it to them. Needs the scope
-   * `users:manage`.
+   * The link is valid for one day and one use. If email is configured, the link is also emailed in
+   * the `Accept-Language` language (Chinese by default). Otherwise, give it to the user yourself.
+   * Requires the `users:manage` scope.
    */
   resetUserPassword(
     email: string,
@@ -4151,10 +4160,10 @@ export class Operations {
   }
 
   /**
-   * Remove a user's second factor
+   * Reset a user's two-factor authentication
    *
-   * For who has lost it. They sign in with the password alone until they set another. Needs the scope
-   * `users:manage`.
+   * Use this when a user has lost their authenticator. They sign in with only their password until
+   * they set it up again. Requires the `users:manage` scope.
    */
   removeUserSecondFactor(
     email: string,
@@ -4170,7 +4179,7 @@ export class Operations {
   /**
    * List voicemail
    *
-   * Newest first. Needs the scope `recordings:read`.
+   * Returns voicemail messages, newest first. Requires the `recordings:read` scope.
    */
   listVoicemails(
     parameters?: {
@@ -4194,7 +4203,7 @@ export class Operations {
   /**
    * Delete a voicemail
    *
-   * Also deletes its audio. Needs the scope `settings:write`.
+   * Also deletes its audio. Requires the `settings:write` scope.
    */
   deleteVoicemail(
     recordingId: string,
@@ -4210,7 +4219,7 @@ export class Operations {
   /**
    * Mark a voicemail as heard or unheard
    *
-   * The mark is shared by the account's users. Needs the scope `recordings:read`.
+   * The mark is shared by the account's users. Requires the `recordings:read` scope.
    */
   updateVoicemail(
     recordingId: string,
@@ -4228,7 +4237,7 @@ export class Operations {
   /**
    * Get the wallboard
    *
-   * The live state of every queue and agent. Scope `calls:read`.
+   * Returns the live state of every queue and agent. Requires the `calls:read` scope.
    */
   getWallboard(
     options?: CallOptions,

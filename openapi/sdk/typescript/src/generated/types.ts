@@ -1,14 +1,14 @@
 // Written by `cargo xtask sdk` from openapi/openapi.json: change the API, not this file.
 
-/** What whoever holds a link chooses. */
+/** The details submitted by a link's recipient. */
 export interface Acceptance {
-  /** The code of their second factor, where they have one already. */
+  /** The two-factor code, if the user has two-factor authentication. */
   code?: string;
-  /** How they are called. */
+  /** The user's display name. */
   name?: string;
-  /** Their password from now on, 8 to 256 characters. */
+  /** The new password, 8 to 256 characters. */
   password: string;
-  /** What stands behind `#token=`. */
+  /** The value after `#token=` in the link. */
   token: string;
 }
 
@@ -18,26 +18,26 @@ export interface AcceptedQueueCall {
   conversationSid: string;
 }
 
-/** A tenant. Only `sid` must be given; a token is minted where none is. */
+/** A tenant. Only `sid` is required. A token is generated if none is given. */
 export interface AccountDocument {
-  /** How long its call records are kept, days, and what tells of their conversations; absent: for ever. Recordings have a time of their own. */
+  /** Retention of call records and conversation data, in days. Default: unlimited. Recordings have their own retention period. */
   cdr_keep_days?: number;
-  /** Its limits; absent: none of its own. */
+  /** The account's limits. Default: no account-level limits. */
   limits?: LimitsDocument;
-  /** For people. */
+  /** A display name. */
   name?: string;
-  /** The account of which it is a sub-account: that one's owners act in it too. */
+  /** The parent account, whose owners can also act in this sub-account. */
   parent?: string;
-  /** Its AccountSid. */
+  /** The AccountSid. */
   sid: string;
-  /** Whether it may do anything; absent: active. */
+  /** The account status. Default: active. */
   status?: "active" | "suspended";
-  /** Its first AccountToken; stored hashed. A later change here does nothing. */
+  /** The initial AccountToken, stored hashed. Later changes to this field are ignored. */
   token?: string | {
     fingerprint?: string;
     set: boolean;
   };
-  /** The zone of its stamps; absent: the node's. */
+  /** The time zone of the account's timestamps. Default: the node's. */
   zone?: string;
 }
 
@@ -49,28 +49,28 @@ export interface AccountName {
 
 export interface AccountResource {
   document: AccountDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface AccountResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: AccountResource[];
 }
 
 export interface AccountWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -78,35 +78,35 @@ export interface AccountWritten {
   resource: AccountResource;
 }
 
-/** Calls a third party into a conversation of two. */
+/** Adds a third party to a two-party conversation. */
 export interface AddCall {
   /** The third party's number. */
   callee: string | number;
-  /** The line number that it sees. */
+  /** The caller ID shown to the third party. */
   calleeCli?: string | number;
   /** Addition: the name of a caller-ID pool, instead of `calleeCli`. */
   calleeCliPool?: string | number;
-  /** What the third party alone hears after it has answered. */
+  /** The audio played only to the third party after answering. */
   calleeVoice?: string | number;
-  /** What the caller alone hears meanwhile. */
+  /** The audio played only to the caller during `calleeVoice`. */
   callerVoice?: string | number;
   /** As in click2call. */
   failVoice?: string | number;
-  /** What the caller hears before the third party is called. */
+  /** The audio played to the caller before the third party is dialled. */
   greetVoice?: string | number;
-  /** Whether a recording is started where none runs. */
+  /** Whether to start recording, if the call is not already being recorded. */
   record?: "0" | "1" | "2" | "true" | "false" | number | boolean;
   /** As in click2call. */
   ringbackMode?: "0" | "1" | number;
   /** As in click2call. */
   ringbackVoice?: string | number;
-  /** How long the third party may ring, seconds, at most 600; absent or 0: 120. */
+  /** The third party's ring timeout in seconds, at most 600. Omit it or send 0 for 120. */
   timeout?: string | number;
 }
 
-/** That a number is on the list. */
+/** The result of adding a number. */
 export interface AddedDoNotCall {
-  /** False where it was there before. */
+  /** False if the number was already listed. */
   added: boolean;
 }
 
@@ -150,41 +150,41 @@ export interface AgentActionResult {
   conversationSid?: string;
 }
 
-/** Somebody who talks to callers. */
+/** A contact centre agent. */
 export interface AgentDocument {
-  /** The applications that he works for; absent: all of the account's. */
+  /** The applications that the agent works for. Default: all. */
   applications?: string[];
-  /** Whether his telephone answers by itself, after a tone; absent: it rings. */
+  /** Whether the phone answers automatically after a tone. Default: false. */
   auto_answer?: boolean;
-  /** The caller ID that callees see when he calls; absent: the application's first. */
+  /** The caller ID for the agent's outbound calls. Default: the application's first. */
   caller_id?: string;
   /** A pool to choose the caller ID from. Takes precedence over `caller_id`. */
   caller_id_pool?: string;
-  /** For people. */
+  /** A display name. */
   name?: string;
-  /** `agentNo`: by which colleagues reach him, and he signs in. */
+  /** The agent number (`agentNo`), used for sign-in and internal calls. */
   number: string;
-  /** What he signs in with at the telephone bar (`pwd`); stored hashed. */
+  /** The phone bar password (`pwd`), stored hashed. */
   password?: string | {
     fingerprint?: string;
     set: boolean;
   };
-  /** Where his calls ring where he does not say at the sign-in; absent: in the browser. */
+  /** The phone to use if none is chosen at sign-in. Default: the browser. */
   phone?: "browser" | "sip" | "pstn";
-  /** His plain telephone, mobile or landline. Calls to it cost what any call does. */
+  /** The agent's PSTN phone, mobile or landline. Calls to it are ordinary chargeable calls. */
   pstn_number?: string;
-  /** The queues whose calls he takes, each with the round in which he is asked: the second only where nobody of the first is free. */
+  /** The agent's queues, each with a tier. A higher tier is offered calls only when no agent in a lower tier is free. */
   queues?: Record<string, number>;
-  /** Whether he is reached on his plain telephone while he is signed off; absent: no. */
+  /** Whether calls go to the agent's PSTN phone while the agent is signed off. Default: false. */
   reached_off_duty?: boolean;
-  /** The password of his SIP telephone, which registers as `number@account`; stored sealed. Absent: he has none. */
+  /** The password of the agent's SIP phone, which registers as `number@account`. Stored encrypted. Omit it if the agent has no SIP phone. */
   sip_password?: string | {
     fingerprint?: string;
     set: boolean;
   };
-  /** What he knows, each with how well: 1 hardly, 10 best. */
+  /** The agent's skills, each with a level from 1 (lowest) to 10 (highest). */
   skills?: Record<string, number>;
-  /** The console's user who is this agent, and needs no other password. */
+  /** The console user linked to this agent. That user needs no agent password. */
   user?: string;
 }
 
@@ -216,22 +216,22 @@ export interface AgentReport {
 
 export interface AgentResource {
   document: AgentDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface AgentResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: AgentResource[];
 }
@@ -294,7 +294,7 @@ export interface AgentToken {
 }
 
 export interface AgentWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -302,19 +302,19 @@ export interface AgentWritten {
   resource: AgentResource;
 }
 
-/** Something that waiting callers are told. `{position}` is their place, `{wait_min}` how long it will take by what it took lately. */
+/** An announcement for waiting callers. `{position}` is their position, and `{wait_min}` is the wait in minutes, estimated from recent calls. */
 export interface AnnouncementDocument {
-  /** For the first time after so many seconds; absent: 30. */
+  /** Seconds before the first announcement. Default: 30. */
   after_s?: number;
-  /** Again after so many seconds each; absent: once. */
+  /** The repeat interval, in seconds. Default: play once. */
   every_s?: number;
-  /** What is said. */
+  /** The message to play. */
   say: SayDocument[];
 }
 
-/** A key, without its secret. */
+/** An API key, without its secret. */
 export interface ApiKey {
-  /** The only addresses that it may be used from; absent: from everywhere. */
+  /** The allowed IP addresses. Absent if any address is allowed. */
   allowedAddresses?: string[];
   createdAt: string;
   id: string;
@@ -325,45 +325,45 @@ export interface ApiKey {
 
 /** A page of the account's keys. */
 export interface ApiKeyList {
-  /** Newest first, revoked ones too. */
+  /** Newest first, including revoked keys. */
   apiKeys: ApiKey[];
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
 }
 
-/** One application of an account. Only `sid` must be given; a webhook secret is minted where none is. */
+/** An application. Only `sid` is required. A signing secret is generated if none is given. */
 export interface ApplicationDocument {
   /** Receives agents' status and call events. Default: none are sent. */
   agent_url?: string;
-  /** Whether result callbacks carry the sample's misprinted `answerime` too; absent: no. */
+  /** Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false. */
   answerime?: boolean;
-  /** Where call records of click-to-call go by default. */
+  /** The default CDR callback URL for click-to-call. */
   cdr_url?: string;
-  /** Classes of numbers that it may call; absent: mobiles and landlines. */
+  /** Allowed destination classes. Default: mobiles and landlines. */
   destinations?: Array<"mobile" | "landline" | "toll_free400" | "toll_free800" | "short" | "foreign">;
-  /** Asked where to send a call to an inbound number that has no `to`. */
+  /** The URL that routes calls to inbound numbers without a `to`. */
   inbound_url?: string;
-  /** For people. */
+  /** A display name. */
   name?: string;
-  /** Where result callbacks of notices and captchas go; absent: there are none. */
+  /** The result callback URL for notifications and verification codes. Default: no callbacks. */
   notice_url?: string;
-  /** Origins of the web pages that may dial with browser tokens; absent: none. */
+  /** Web origins allowed to dial with browser tokens. Default: none. */
   origins?: string[];
   /** Whether to record forwarded calls and agent calls outside queues. Default: true. */
   record_agent_calls?: boolean;
-  /** How long recordings are kept, days; absent: as the node says. */
+  /** Recording retention, in days. Default: the node's setting. */
   recording_keep_days?: number;
-  /** How long a recording's link holds, seconds; absent: as the node says. */
+  /** The lifetime of a recording link, in seconds. Default: the node's setting. */
   recording_link_s?: number;
-  /** Where it is told that a recording can be had; absent: there are no such callbacks. */
+  /** The callback URL notified when a recording is ready. Default: no callbacks. */
   recording_url?: string;
-  /** Whether failures get their own HTTP status instead of 200; absent: 200 always, as published. */
+  /** Whether errors use their own HTTP status. Default: false, so the status is always 200, as published. */
   semantic_status?: boolean;
-  /** Its appid. */
+  /** The appid. */
   sid: string;
-  /** Where status callbacks of click-to-call go by default. */
+  /** The default status callback URL for click-to-call. */
   status_url?: string;
-  /** What its callbacks are first signed with (Standard Webhooks); stored sealed. A later change here does nothing: secrets are rotated, with two active meanwhile. */
+  /** The initial callback signing secret (Standard Webhooks), stored encrypted. Later changes to this field are ignored: rotate the secret instead, which keeps two active. */
   webhook_secret?: string | {
     fingerprint?: string;
     set: boolean;
@@ -372,28 +372,28 @@ export interface ApplicationDocument {
 
 export interface ApplicationResource {
   document: ApplicationDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface ApplicationResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: ApplicationResource[];
 }
 
 export interface ApplicationWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -401,163 +401,159 @@ export interface ApplicationWritten {
   resource: ApplicationResource;
 }
 
-/** What was done, or with `plan` would be. */
+/** The changes made or, with `plan`, the changes that would be made. */
 export interface ApplyAnswer {
-  /** Whether fields were changed on both sides and stay as they are stored. */
+  /** Whether any field changed on both sides. Such fields keep their stored value. */
   conflicts: boolean;
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: MintedSecret[];
-  /** The same as data: a step a resource. */
+  /** The plan as data, with one step per resource. */
   plan: unknown;
-  /** For people. */
+  /** The plan as readable text. */
   text: string;
 }
 
-/** How to apply. */
+/** Options for applying documents. */
 export interface ApplyOptions {
-  /** Where both sides changed a field, take the file's. */
+  /** Resolves conflicts in favour of the file. */
   force?: boolean;
   /**
-   * Delete what a file set applied earlier and does not name any more. Refused for a file whose
-   * `set_given` is not true: nobody chose its set.
+   * Deletes resources that the file set applied earlier and no longer contains. Rejected unless the
+   * file's `set_given` is true, meaning that its set was chosen explicitly.
    */
   prune?: boolean;
 }
 
-/** Documents to be applied. */
+/** The documents to apply. */
 export interface ApplyRequest {
   /**
-   * Documents as `yunling apply` reads and packs them: `{set, set_given, resources: [{kind, account, key, doc,
-   * secrets, blob, origin}]}`, secrets in the clear.
+   * Documents as packed by `yunling apply`: `{set, set_given, resources: [{kind, account, key, doc,
+   * secrets, blob, origin}]}`. Secrets are in plain text.
    */
   files: unknown[];
   options?: ApplyOptions;
 }
 
-/** Asks the customer's own program: a signed POST of what is known of the call. It answers `{"next": "step", "keep": {"name": "text"}}`. */
+/** Sends the call's variables to your backend in a signed POST. The expected response is `{"next": "step", "keep": {"name": "text"}}`. */
 export interface AskStepDocument {
-  /** The steps that it may name; the first is taken where it names none. */
+  /** The steps that the response may choose. The first is the default. */
   next: string[];
-  /** The step where it does not answer, or names another. */
+  /** The next step if there is no response, or it names an unlisted step. */
   otherwise: string;
-  /** Where. */
+  /** The request URL. */
   url: string;
-  /** How long the answer is waited for, seconds; absent: 5. */
+  /** The response timeout, in seconds. Default: 5. */
   wait_s?: number;
 }
 
-/** A change. */
+/** An audit log entry. */
 export interface AuditEntry {
   /**
-   * The account whose object was changed; absent in an account's own log, and for the platform's own
+   * The account that owns the changed object. Absent in an account's own log and for platform
    * objects.
    */
   accountSid?: string;
-  /** What was done, such as `api_key.mint` or `resource.update`. */
+  /** The action, such as `api_key.mint` or `resource.update`. */
   action: string;
   at: string;
-  /** The change itself, without secrets. */
+  /** Details of the change, without secrets. */
   detail: unknown;
   id: string;
-  /** To what, such as `application/demo`. */
+  /** The changed object, such as `application/demo`. */
   object: string;
-  /** Who: a credential, a user, a set of files. */
+  /** The actor: a credential, user or file set. */
   who: string;
 }
 
-/** A page of changes. */
+/** A page of audit log entries. */
 export interface AuditPage {
   /** Newest first. */
   entries: AuditEntry[];
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
 }
 
-/** A notice to many numbers. */
+/** A batch voice notification. */
 export interface Batch {
   /** The appid. */
   application: string;
-  /** While it stands still outside of the hours in which batches may call: when it goes on by itself. */
+  /** When the batch resumes automatically, if it is waiting for the allowed calling hours. */
   closedUntil?: string;
   counts: BatchCounts;
   createdAt: string;
-  /** Entries that were dropped because they named a number again. */
+  /** The number of duplicate entries dropped. */
   duplicates: number;
-  /** When it is likely to be over at this rate; absent where nothing goes on. */
+  /** The estimated end time at the current rate. Absent if the batch is not progressing. */
   estimatedEndAt?: string;
-  /** When its last number had its result. */
+  /** When the last number got its result. */
   finishedAt?: string;
-  /** Results a second over the last minute. */
+  /** Results per second over the last minute. */
   ratePerS: number;
-  /** The `requestid` of its answer. */
+  /** The `requestid` returned when the request was accepted. */
   requestId: string;
   /**
-   * `running`, `paused`, `cancelled` or `finished`. A cancelled one is over when `finishedAt` is
-   * there.
+   * `running`, `paused`, `cancelled` or `finished`. A cancelled batch has ended once `finishedAt` is
+   * set.
    */
   state: string;
-  /** Its numbers, each counted once. The counts below add up to it. */
+  /** The count of distinct numbers, which is the sum of the counts by outcome. */
   total: number;
 }
 
-/** A batch's numbers by what became of them. */
+/** A batch's numbers by outcome. */
 export interface BatchCounts {
-  /** Somebody answered. */
+  /** Answered. */
   answered: number;
-  /** The batch was cancelled before their turn. */
+  /** Cancelled before dialling. */
   cancelled: number;
-  /** They were dialled in vain. */
+  /** Dialled but failed. */
   failed: number;
-  /** Their calls are under way. */
+  /** Calls in progress. */
   inProgress: number;
-  /** No numbers that can be called. */
+  /** Invalid numbers. */
   invalid: number;
-  /** A rule or a limit let no call through. */
+  /** Blocked by a rule or limit. */
   refused: number;
-  /** It rang, and nobody answered. */
+  /** Rang without an answer. */
   unanswered: number;
-  /** They wait for their turn or for a line. */
+  /** Waiting for their turn or for a line. */
   waiting: number;
 }
 
 /**
- * A voice notice to many numbers. Every scalar may be written as a string or a number; unknown fields
- * are passed over.
+ * A voice notification to many numbers. Scalar values can be strings or numbers. Unknown fields are
+ * ignored.
  */
 export interface BatchNoticeRequest {
-  /** The application's number. */
+  /** The application ID. */
   appid: string | number;
-  /** Addition: where the result callbacks go, instead of the application's address. */
+  /** Addition: the result callback URL. Overrides the application's. */
   cdrUrl?: string | number;
-  /** What is said, in order. */
+  /** The items to play, in order. */
   contents: NoticeContent[];
-  /** The key by which the listener confirms. Wins over `repeatkey`. */
+  /** The confirmation key. Takes precedence over `repeatkey`. */
   finishkey?: string | number;
-  /** A file of the application's media library that is played after `finishkey`. */
+  /** An audio file from the application's media library, played after `finishkey`. */
   finishvoice?: string | number;
-  /**
-   * The line number that the callees see. Absent: the account's first one that the application
-   * may show.
-   */
+  /** The caller ID. Default: the application's first allowed caller ID. */
   from?: string | number;
   /** Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`. */
   fromPool?: string | number;
-  /** Addition: the language of contents that name none. */
+  /** Addition: the default language of the contents. */
   lang?: Lang;
-  /** The key by which the listener hears it again; 10 plays in all at most. */
+  /** The replay key. The message plays at most 10 times in total. */
   repeatkey?: string | number;
-  /** Addition: as `cdrUrl`, for status callbacks. */
+  /** Addition: the status callback URL. Overrides the application's. */
   statusUrl?: string | number;
-  /** How often the contents are played unasked. */
+  /** The play count, excluding replays that the listener requests. */
   times?: "1" | "2" | "3" | number;
   /**
-   * The numbers to call, at most 100,000, separated by commas (ASCII or full-width), `、`, semicolons
-   * or line ends; each as `to` of a voice notice.
-   * Spaces around them are passed over, duplicates are dropped. An entry that is no number gets a
-   * result callback of its own.
+   * Up to 100,000 numbers, separated by commas (ASCII or full-width), `、`, semicolons or line
+   * breaks. Each has the format of a single notification's `to`. Surrounding spaces and duplicates
+   * are ignored. An invalid entry gets its own result callback.
    */
   to: string | number;
-  /** Your own text, at most 4 KiB of UTF-8; comes back in every result callback. */
+  /** Your own data, returned in every result callback. At most 4 KiB of UTF-8. */
   userdata?: string | number;
 }
 
@@ -565,27 +561,27 @@ export interface BatchNoticeRequest {
 export interface BatchPage {
   /** Newest first. */
   batches: Batch[];
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
 }
 
-/** The same in Chinese and English. */
+/** A text in Chinese and English. */
 export interface Bilingual {
   en: string;
   zh: string;
 }
 
-/** A fresh token. */
+/** A new token. */
 export interface BrowserToken {
-  /** Until when it holds. */
+  /** The expiry time. */
   expiresAt: string;
-  /** Whom it is for. */
+  /** The token's subject. */
   subject: string;
   /** For `Authorization: Bearer`. */
   token: string;
 }
 
-/** One call: a leg of a conversation. */
+/** A call: one leg of a conversation. */
 export interface Call {
   /** The agent on this leg. */
   agentNo?: string;
@@ -596,43 +592,43 @@ export interface Call {
   /** `completed`, `no-answer`, `time-out` or `failed`. */
   cause?: string;
   conversationId: string;
-  /** Seconds from the answer to the end. */
+  /** Talk time in seconds, from answer to hang-up. */
   durationS?: number;
   endedAt?: string;
-  /** Whose fault it was: `nobody`, `callee`, `trunk`, `platform`, … */
+  /** The party responsible for a failure: `nobody`, `callee`, `trunk`, `platform`, … */
   fault?: string;
-  /** What was measured of its media. */
+  /** Media statistics. */
   figures?: unknown;
-  /** The line number shown, in E.164 where such a form exists. */
+  /** The caller ID, in E.164 if possible. */
   from?: string;
-  /** The confirming key. */
+  /** The confirmation key that was pressed. */
   inputKey?: string;
-  /** The Q.850 cause, where the network gave one. */
+  /** The Q.850 cause, if the network sent one. */
   q850?: number;
   /** The queue that the call came through. */
   queue?: string;
-  /** 1 not answered in time, 2 any other failure. */
+  /** 1 for a ring timeout, 2 for any other failure. */
   reason?: number;
   requestId: string;
-  /** 0 if and only if the callee answered. */
+  /** 0 if the callee answered, otherwise 1. */
   result?: number;
-  /** The first 180 or 183. */
+  /** The time of the first 180 or 183 response. */
   ringAt?: string;
   /**
    * In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
    * (only rung or consulted) or `supervisor`.
    */
   role?: string;
-  /** The rule of the gate that decided. */
+  /** The outbound policy rule that decided the call. */
   rule?: string;
   /** The final SIP status. */
   sipCode?: number;
   startedAt?: string;
   /** `queued`, `dialing`, `ringing`, `answered` or `ended`. */
   state: string;
-  /** In E.164 where such a form exists. */
+  /** The called number, in E.164 if possible. */
   to: string;
-  /** The line that it was last dialled on. */
+  /** The last trunk used. */
   trunk?: string;
 }
 
@@ -640,47 +636,47 @@ export interface Call {
 export interface CallAnswer {
   /** The call. */
   call?: CallRecord;
-  /** The call's identifier; present when a call was accepted. */
+  /** The call ID. Present if a call was accepted. */
   callid?: string;
   /**
-   * Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-   * catalogue is at /docs/errors.
+   * Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+   * /docs/errors.
    */
   errorCode?: string;
-  /** Addition: what exactly is wrong, where, and what was expected. */
+  /** Addition: what was wrong, where, and what was expected. */
   errorDetail?: string;
-  /** The request's identifier. */
+  /** The request ID. */
   requestid?: string;
   /**
-   * `0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-   * refused inside the platform; `-6` every line that may be used is down.
+   * `0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+   * invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
    */
   statusCode: string;
-  /** `succ`, or what is wrong in a few words. */
+  /** `succ`, or a short error message. */
   statusmsg: string;
 }
 
-/** An offer to call back: the caller keeps his place and may hang up. */
+/** A call-back offer. The caller can hang up and keep their position. */
 export interface CallBackDocument {
-  /** After how long it is made, seconds. */
+  /** Seconds of waiting before the offer. */
   after_s: number;
-  /** The key that takes it: `0` to `9`, `*` or `#`. */
+  /** The key that accepts the offer: `0` to `9`, `*` or `#`. */
   key: string;
-  /** The offer; it names the key. */
+  /** The offer message. It should name the key. */
   say: SayDocument[];
 }
 
 /** Why a leg ended. */
 export type CallCause = "completed" | "no-answer" | "time-out" | "failed";
 
-/** Calls by what they came to. */
+/** Calls by outcome. */
 export interface CallCounts {
-  /** All that were dialled and are over. */
+  /** All dialled calls that have ended. */
   all: number;
   /** Answered and not confirmed. */
   answered: number;
   busy: number;
-  /** Answered and confirmed by the key. */
+  /** Answered and confirmed by key. */
   confirmed: number;
   declined: number;
   failed: number;
@@ -688,9 +684,9 @@ export interface CallCounts {
   noSuchNumber: number;
 }
 
-/** The calls of the day so far, in the account's zone. */
+/** Today's calls, in the account's time zone. */
 export interface CallDay {
-  /** 0 to 1; absent without calls. */
+  /** The answer rate, 0 to 1. Absent if there were no calls. */
   answerRate?: number;
   answered: number;
   calls: number;
@@ -699,22 +695,25 @@ export interface CallDay {
 
 /** A leg of a call detail record. */
 export interface CallDetailLeg {
-  /** The number of the agent whose telephone was called. */
+  /** The number of the agent whose phone was called. */
   agentNo: string;
   answerTime: string;
-  /** From `0`; of a click `0` is the caller and `1` the callee. */
+  /** The leg's position, from `0`. In click-to-call, `0` is the caller and `1` the callee. */
   callSeq: string;
   callSid: string;
   /** `completed`, `no-answer`, `time-out` or `failed`. */
   cause: string;
-  /** Seconds from the answer to the end. */
+  /** Talk time in seconds, from answer to hang-up. */
   duration: string;
-  /** The line number shown. */
+  /** The caller ID. */
   from: string;
   hangupReason: string;
   /** `1` if the call was answered but no media arrived from this party; otherwise left out. */
   noMedia?: string;
-  /** The queue that it came through; notices, captchas and clicks come through none. */
+  /**
+   * The queue that the call came through. Notifications, verification codes and click-to-call have
+   * none.
+   */
   queue: string;
   ringTime: string;
   /** The final SIP status. */
@@ -725,45 +724,45 @@ export interface CallDetailLeg {
 }
 
 /**
- * A call detail record: the very object that is pushed when a click-to-call conversation ends, for
- * every kind of call. Every value is a string, an absent one is `""`; stamps have 14 digits in the
- * account's zone.
+ * A call detail record (CDR). All call types use the format of the click-to-call CDR callback. Every
+ * value is a string, and a missing value is `""`. Timestamps have 14 digits, in the account's time
+ * zone.
  */
 export interface CallDetailRecord {
   accountSid: string;
   appSid: string;
-  /** How a click-to-call conversation ended, `0` to `5`. */
+  /** The click-to-call hang-up reason, `0` to `5`. */
   byeType: string;
   /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. */
   callType: string;
-  /** Its legs, newest first. */
+  /** The legs, newest first. */
   cdrs: CallDetailLeg[];
   conversationSid: string;
   /** Who or what ended a click-to-call conversation. */
   endedBy: string;
   hangupReason: string;
-  /** The confirming key. */
+  /** The confirmation key that was pressed. */
   inputKey: string;
-  /** Of a notice or captcha: `1` not answered in time, `2` any other failure. */
+  /** For a notification or verification code: `1` for a ring timeout, `2` for any other failure. */
   reason: string;
-  /** Seconds. */
+  /** The recording's duration, in seconds. */
   recordingDuration: string;
-  /** Needs the scope `recordings:read`; expires. */
+  /** An expiring link. Requires the `recordings:read` scope. */
   recordingUrl: string;
   requestId: string;
-  /** `0` if and only if the callee answered, else `1`. */
+  /** `0` if the callee answered, otherwise `1`. */
   result: string;
   userData: string;
 }
 
-/** The calls that began in one hour. */
+/** The calls that started in one hour. */
 export interface CallHour {
   answered: number;
-  /** When it began. */
+  /** The start of the hour. */
   at: string;
-  /** Call records: of a click-to-call conversation one for each leg. */
+  /** The number of call records. Each click-to-call leg counts as one. */
   calls: number;
-  /** From answers to ends, seconds. */
+  /** Total talk time, in seconds. */
   talkS: number;
 }
 
@@ -771,11 +770,11 @@ export interface CallHour {
 export interface CallPage {
   /** Newest first. */
   calls: Call[];
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
 }
 
-/** A call, waiting, under way or over. */
+/** A queued, active or ended call. */
 export interface CallRecord {
   answertime: string;
   appid: string;
@@ -783,129 +782,132 @@ export interface CallRecord {
   callCause: string;
   callid: string;
   conversationid: string;
-  /** Seconds from the answer to the end; `0` unanswered. */
+  /** Talk time in seconds, from answer to hang-up. `0` if unanswered. */
   duration: string;
   endtime: string;
-  /** The line number shown. */
+  /** The caller ID. */
   from: string;
-  /** The confirming key. */
+  /** The confirmation key that was pressed. */
   inputkey: string;
-  /** `1` not answered in time, `2` any other failure; `""` when answered. */
+  /** `1` for a ring timeout, `2` for any other failure, `""` if answered. */
   reason: string;
   requestid: string;
-  /** `0` if and only if the callee answered, else `1`. */
+  /** `0` if the callee answered, otherwise `1`. */
   result: string;
   ringtime: string;
   /** The final SIP status. */
   sipCode: string;
   starttime: string;
-  /** `queued`, `dialing`, `ringing`, `answered` or `ended`. What follows is known once it is `ended`. */
+  /**
+   * `queued`, `dialing`, `ringing`, `answered` or `ended`. The result fields are set once the call
+   * has ended.
+   */
   state: string;
   to: string;
 }
 
-/** What was asked for. */
+/** The call type. */
 export type CallType = "notice" | "captcha" | "batch" | "click" | "campaign" | "inbound" | "agent" | "queue";
 
-/** One attempt at a delivery. */
+/** A delivery attempt. */
 export interface CallbackAttempt {
-  /** The first bytes of the answer. */
+  /** The first bytes of the response. */
   answerHead?: string;
   at: string;
-  /** Why it failed. */
+  /** The failure reason. */
   error?: string;
   latencyMs: number;
-  /** The receiver's HTTP status; absent where it did not answer. */
+  /** The receiver's HTTP status. Absent if there was no response. */
   status?: number;
 }
 
-/** A callback on its way, or delivered. */
+/** A callback and its delivery status. */
 export interface CallbackDelivery {
   /** The appid. */
   application: string;
-  /** Every attempt, oldest first; not in lists. */
+  /** All attempts, oldest first. Omitted in lists. */
   attempts?: CallbackAttempt[];
-  /** The text that is signed and sent. */
+  /** The signed request body. */
   body: string;
   conversationId?: string;
   createdAt: string;
   deliveredAt?: string;
-  /** The `webhook-id`, the same for every repeat. */
+  /** The `webhook-id`, which is the same for every attempt. */
   id: string;
-  /** What it tells. */
+  /** The callback type. */
   kind: string;
-  /** When it is tried next; only while pending. */
+  /** The time of the next attempt. Present only while pending. */
   nextAt?: string;
-  /** Its place among the conversation's callbacks. */
+  /** The position among the conversation's callbacks. */
   seq: number;
   state: DeliveryState;
-  /** How often it was tried since it was caused or last sent again. */
+  /** The number of attempts since it was created or last resent. */
   tries: number;
   url: string;
 }
 
-/** How callbacks get through; empty for whoever may not read callbacks. */
+/** Callback delivery health. Empty if the credential cannot read callbacks. */
 export interface CallbackHealth {
   /** Up to 20 URLs, from the newest 10,000 failing callbacks. */
   failing: FailingReceiver[];
-  /** On their way; counted up to 100,000. */
+  /** Pending callbacks, counted up to 100,000. */
   pending?: number;
 }
 
-/** A line number that an account may show. */
+/** A caller ID that an account can use. */
 export interface CallerIdDocument {
-  /** The applications that may show it; absent: all of the account's. */
+  /** The applications allowed to use it. Default: all. */
   applications?: string[];
-  /** The number (docs/spec/RESOLUTIONS.md, "Numbers"). */
+  /** The phone number (see "Numbers" in docs/spec/RESOLUTIONS.md). */
   number: string;
-  /** Its place among the account's lines, from 0: the first that an application may show is its default `from`. Absent: the last, and in an account's own file its place there. */
+  /** Its priority among the account's caller IDs, from 0. An application's first allowed caller ID is its default `from`. Default: last, or its position in the account's own file. */
   position?: number;
-  /** The trunks that carry it, in order: failover follows it. */
+  /** The trunks that carry this caller ID, in failover order. */
   trunks?: string[];
 }
 
-/** Caller IDs that are shown by one rule. Campaigns name a pool in place of a list. */
+/** A group of caller IDs with a selection rule. Campaigns can use a pool instead of a list. */
 export interface CallerIdPoolDocument {
-  /** Whether a callee sees one of the own area, where there is one; absent: no. */
+  /** Whether to prefer a caller ID from the callee's area. Default: false. */
   local_presence?: boolean;
-  /** Its name. */
+  /** The name. */
   name: string;
-  /** Caller IDs of the account, in order. */
+  /** The account's caller IDs in this pool, in order. */
   numbers: string[];
-  /** When one is left alone for a while, for hardly anybody answers it; absent: never. */
+  /** When to suspend a caller ID with a low answer rate. Default: never. */
   rest?: RestDocument;
-  /** Whether they go in turns, so that each is shown equally often; absent: the first that may be. */
+  /** Whether to use the caller IDs in turn. Default: false, which uses the first eligible one. */
   rotate?: boolean;
-  /** Whether a callee sees the one that called last time; absent: no. */
+  /** Whether to reuse the caller ID that last called the callee. Default: false. */
   sticky?: boolean;
-  /** For people. */
+  /** A display name. */
   title?: string;
 }
 
 export interface CallerIdPoolResource {
   document: CallerIdPoolDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface CallerIdPoolResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: CallerIdPoolResource[];
 }
 
 export interface CallerIdPoolWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -915,36 +917,36 @@ export interface CallerIdPoolWritten {
 
 export interface CallerIdResource {
   document: CallerIdDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface CallerIdResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: CallerIdResource[];
 }
 
-/** A caller ID rests when fewer than `belowPercent` of its last `overCalls` calls were answered. */
+/** Suspends a caller ID when fewer than `belowPercent` of its last `overCalls` calls were answered. */
 export interface CallerIdRest {
   belowPercent: number;
   overCalls: number;
-  /** So long, minutes. */
+  /** The suspension time, in minutes. */
   restMin: number;
 }
 
 export interface CallerIdWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -952,9 +954,9 @@ export interface CallerIdWritten {
   resource: CallerIdResource;
 }
 
-/** Hours of some days of the week. */
+/** A time range on given days of the week. */
 export interface CallingWindow {
-  /** `mon` to `sun`; empty: every day. */
+  /** `mon` to `sun`. Empty means every day. */
   days?: string[];
   /** `HH:MM` */
   from: string;
@@ -964,33 +966,33 @@ export interface CallingWindow {
 
 /** A page of calls. */
 export interface CallsAnswer {
-  /** The call's identifier; present when a call was accepted. */
+  /** The call ID. Present if a call was accepted. */
   callid?: string;
-  /** Calls that are over, newest first. */
+  /** Ended calls, newest first. */
   calls?: CallRecord[];
   /**
-   * Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-   * catalogue is at /docs/errors.
+   * Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+   * /docs/errors.
    */
   errorCode?: string;
-  /** Addition: what exactly is wrong, where, and what was expected. */
+  /** Addition: what was wrong, where, and what was expected. */
   errorDetail?: string;
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
-  /** The request's identifier. */
+  /** The request ID. */
   requestid?: string;
   /**
-   * `0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-   * refused inside the platform; `-6` every line that may be used is down.
+   * `0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+   * invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
    */
   statusCode: string;
-  /** `succ`, or what is wrong in a few words. */
+  /** `succ`, or a short error message. */
   statusmsg: string;
 }
 
 /** A campaign. */
 export interface Campaign {
-  /** As it was asked for, with what was left out. */
+  /** The submitted definition, with defaults filled in. */
   definition: NewCampaign;
   progress: CampaignSummary;
   /** While the state is `loading`: how many numbers of the incoming list are stored so far. */
@@ -999,33 +1001,33 @@ export interface Campaign {
   warnings?: string[];
 }
 
-/** What callees see. */
+/** Caller ID selection. */
 export interface CampaignCallerIds {
-  /** A callee sees a caller ID of the own area, where there is one. */
+  /** Prefers a caller ID from the callee's area. */
   localPresence?: boolean;
-  /** Caller IDs that the application may show, in order. */
+  /** Caller IDs that the application can use, in order. */
   numbers?: string[];
-  /** A pool of caller IDs in place of numbers and of all that follows; as it is now. */
+  /** A caller ID pool to use instead of the other fields, with its current settings. */
   pool?: string;
-  /** When a caller ID is left alone for a while. */
+  /** When to suspend a caller ID temporarily. */
   rest?: CallerIdRest;
-  /** Each is shown equally often; else the first that may be. */
+  /** Uses the caller IDs in turn. Otherwise the first eligible one is used. */
   rotate?: boolean;
-  /** A callee sees the caller ID that called last time. */
+  /** Reuses the caller ID that last called the callee. */
   sticky?: boolean;
 }
 
 /**
- * How often one callee is called, by all campaigns of the account together; days and weeks of the
- * callee's zone.
+ * Call limits per callee, across all of the account's campaigns. Days and weeks are in the callee's
+ * time zone.
  */
 export interface CampaignCaps {
   aDay?: number;
-  /** From Monday on. */
+  /** The weekly limit. Weeks start on Monday. */
   aWeek?: number;
 }
 
-/** One item of what is said. */
+/** One item of the message. */
 export interface CampaignContent {
   content: string;
   /** `zh` or `en`. */
@@ -1034,55 +1036,55 @@ export interface CampaignContent {
   type: string;
 }
 
-/** A campaign's numbers by what became of them. */
+/** A campaign's numbers by outcome. */
 export interface CampaignCounts {
-  /** Somebody answered. */
+  /** Answered. */
   answered: number;
-  /** The last call met a busy line. */
+  /** The last call was busy. */
   busy: number;
-  /** The campaign was cancelled before. */
+  /** Cancelled before completion. */
   cancelled: number;
-  /** Somebody answered and pressed the confirming key. */
+  /** Answered and confirmed by key. */
   confirmed: number;
-  /** The callee sent the last call away. */
+  /** The last call was declined. */
   declined: number;
   /** The last call could not be connected. */
   failed: number;
-  /** Nobody answered the last call. */
+  /** The last call was not answered. */
   noAnswer: number;
-  /** There is no such number. */
+  /** The number does not exist. */
   noSuchNumber: number;
-  /** They wait for a line, or their calls are under way. */
+  /** Waiting for a line, or in a call. */
   out: number;
-  /** A rule let no call through. */
+  /** Blocked by a rule. */
   refused: number;
-  /** They wait for their time. */
+  /** Waiting for their calling time. */
   waiting: number;
 }
 
 /** One number of a campaign. */
 export interface CampaignNumber {
-  /** Its calls that were dialled and are over. */
+  /** The number of dialled calls that have ended. */
   calls: number;
-  /** When it is asked about next. */
+  /** When the number is next evaluated. */
   nextAt?: string;
-  /** National form. */
+  /** The number in national format. */
   number: string;
-  /** What it came to, as the counts are called. */
+  /** The outcome, named as in the counts. */
   result?: string;
-  /** What it waits for, or what ended it without a call. */
+  /** The rule that delays the number, or that ended it without a call. */
   rule?: string;
   /** `waiting`, `out` or `done`. */
   state: string;
-  /** What its callbacks echo, where that is its own. */
+  /** The row's own user data, returned in its callbacks. */
   userdata?: string;
 }
 
 /** A page of a campaign's numbers. */
 export interface CampaignNumberPage {
-  /** What `after` is for the next page; absent on the last one. */
+  /** The `after` value for the next page. Absent on the last page. */
   nextAfter?: number;
-  /** In the order of the list. */
+  /** In list order. */
   numbers: CampaignNumber[];
 }
 
@@ -1090,196 +1092,193 @@ export interface CampaignNumberPage {
 export interface CampaignPage {
   /** Newest first. */
   campaigns: CampaignSummary[];
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
 }
 
-/** What a campaign would do now, if nobody answered and lines were free. */
+/** A campaign dry run, which assumes free lines and no answered calls. */
 export interface CampaignPlan {
-  /** The moment that was asked about: now, or when a recurring campaign comes round next. */
+  /** The evaluated time: now, or a recurring campaign's next run. */
   at: string;
-  /** Those that would be called later, by the hour. */
+  /** Numbers that would be called later, by hour. */
   later: PlannedHour[];
-  /** Those that would not be called, by the campaign's rule. */
+  /** Numbers that would not be called, by campaign rule. */
   never: Record<string, number>;
-  /** Those that would be called then. */
+  /** Numbers that would be called at that time. */
   now: number;
-  /** The first 200, one by one. */
+  /** Details of the first 200 numbers. */
   numbers: PlannedNumber[];
-  /** Those that the gate would refuse, by the gate's rule. */
+  /** Numbers that the outbound policy would reject, by policy rule. */
   refused: Record<string, number>;
-  /** Numbers that wait, all of which were asked about. */
+  /** The count of pending numbers, all of which were evaluated. */
   waiting: number;
 }
 
-/** What came of a campaign so far. */
+/** A campaign's results so far. */
 export interface CampaignReport {
-  /** Answered calls for each call, 0 to 1. */
+  /** The answer rate, 0 to 1. */
   answerRate: number;
   calls: CallCounts;
   campaignId: string;
-  /** Hours in which somebody was called, oldest first. */
+  /** The hours that had calls, oldest first. */
   hours: ReportHour[];
-  /** How long one took on average, seconds. */
+  /** Average talk time, in seconds. */
   meanTalkS: number;
   name: string;
-  /** Its numbers by what they came to. */
+  /** Numbers by outcome. */
   numbers: CampaignCounts;
   state: string;
-  /** How long answered calls took together, seconds. */
+  /** Total talk time, in seconds. */
   talkS: number;
 }
 
-/** When a number is called again after one kind of call. */
+/** The retry rule for one outcome. */
 export interface CampaignRetry {
-  /** Minutes after the first such call, after the second…: as many further calls as entries. */
+  /** The delay before each retry, in minutes. Each entry adds one retry. */
   afterMin: number[];
   on: RetryAfter;
-  /** The next call shows another caller ID. */
+  /** Whether the retry uses a different caller ID. */
   otherCallerId?: boolean;
 }
 
-/** How far a campaign is. */
+/** A campaign's progress. */
 export interface CampaignSummary {
   appid: string;
-  /** Calls that were dialled and are over. */
+  /** The number of dialled calls that have ended. */
   calls: number;
   campaignId: string;
   counts: CampaignCounts;
   createdAt: string;
-  /** Rows of the list that named a number again. */
+  /** The number of duplicate rows. */
   duplicates: number;
-  /** When its last number was done. */
+  /** When the last number was completed. */
   finishedAt?: string;
   name: string;
-  /** Of a recurring one: when its next run begins. */
+  /** For a recurring campaign, the start of the next run. */
   nextRunAt?: string;
-  /** Rows of the list that were not taken. */
+  /** The number of rejected rows. */
   rejected: number;
-  /** Of a run: the recurring campaign. */
+  /** For a run, the recurring campaign that it belongs to. */
   runOf?: string;
-  /** Of a recurring one: the last time that was left out, because the run before still went on. */
+  /** For a recurring campaign, the last run skipped because the previous one was still active. */
   skippedRunAt?: string;
   startedAt?: string;
   /**
-   * `draft`, `loading`, `running`, `paused`, `cancelled` or `finished`. A cancelled one is over
-   * when `finishedAt` is there.
+   * `draft`, `loading`, `running`, `paused`, `cancelled` or `finished`. A cancelled campaign has
+   * ended once `finishedAt` is set.
    */
   state: string;
-  /** Its numbers. The counts below add up to it. */
+  /** The count of numbers, which is the sum of the counts by outcome. */
   total: number;
 }
 
-/** Ends a conversation, in any state; the same again is answered the same. */
+/** Ends a conversation in any state. This action is idempotent. */
 export type CancelCall = Record<string, unknown>;
 
-/**
- * A voice captcha. Every scalar may be written as a string or a number; unknown fields are passed
- * over.
- */
+/** A voice verification code. Scalar values can be strings or numbers. Unknown fields are ignored. */
 export interface CaptchaRequest {
-  /** The application's number. */
+  /** The application ID. */
   appid: string | number;
-  /** Addition: where the result callback goes, instead of the application's address. */
+  /** Addition: the result callback URL. Overrides the application's. */
   cdrUrl?: string | number;
-  /** What is spelled: 4 to 8 digits and letters, in either case. */
+  /** The code to spell: 4 to 8 digits or letters, in either case. */
   code: string | number;
-  /**
-   * The line number that the callee sees. Absent: the account's first one that the application
-   * may show.
-   */
+  /** The caller ID. Default: the application's first allowed caller ID. */
   from?: string | number;
   /** Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`. */
   fromPool?: string | number;
-  /** The language that it is spelled in. */
+  /** The language in which the code is spelled. */
   lang?: Lang;
-  /** Addition: as `cdrUrl`, for status callbacks. */
+  /** Addition: the status callback URL. Overrides the application's. */
   statusUrl?: string | number;
   /** The number to call: a mobile number, or a landline with its area code. */
   to: string | number;
-  /** Your own text, at most 4 KiB of UTF-8; comes back in the result callback. */
+  /** Your own data, returned in the result callback. At most 4 KiB of UTF-8. */
   userdata?: string | number;
 }
 
 /**
- * Which records; conditions are joined by "and". One that we do not know is refused: overlooked, it
- * would pick more than is wanted.
+ * Record filters, combined with AND. Unknown filters are rejected, because ignoring one would match
+ * too many records.
  */
 export interface CdrConditions {
-  /** One of whose legs called the agent of this number (`agentNo`). */
+  /** Filter by any leg's agent number (`agentNo`). */
   agent?: string;
-  /** Of this application. */
+  /** Filter by application. */
   application?: string;
-  /** Click-to-call that ended so, 0 to 5. */
+  /** Filter by click-to-call hang-up reason, 0 to 5. */
   byeType?: number;
-  /** Of this kind. */
+  /** Filter by call type. */
   callType?: CallType;
-  /** One of whose legs has this cause. */
+  /** Filter by any leg's cause. */
   cause?: CallCause;
-  /** One of whose legs showed this line number, in any form. */
+  /** Filter by any leg's caller ID, in any format. */
   from?: string;
-  /** One of whose legs came through the queue of this name. */
+  /** Filter by any leg's queue name. */
   queue?: string;
-  /** Of this request. */
+  /** Filter by request ID. */
   requestId?: string;
-  /** 0 the callee answered, 1 not. */
+  /** 0 if the callee answered, otherwise 1. */
   result?: number;
-  /** Begun at this time or later (RFC 3339). */
+  /** Started at or after this time (RFC 3339). */
   since?: string;
-  /** One of whose legs called this number, in any form: a click's caller or callee. */
+  /**
+   * Filter by any leg's called number, in any format. Matches both the caller and the callee of a
+   * click-to-call.
+   */
   to?: string;
-  /** One of whose legs was last dialled on this trunk. */
+  /** Filter by any leg's last trunk. */
   trunk?: string;
-  /** Begun before this time (RFC 3339). */
+  /** Started before this time (RFC 3339). */
   until?: string;
 }
 
 /** An export of call detail records. */
 export interface CdrExport {
-  /** Which records. */
+  /** The record filters. */
   conditions: unknown;
   createdAt: string;
   /** With `xlsx`: times are date cells in the account's zone instead of 14-digit texts. */
   dateCells?: boolean;
   /** When the file is deleted. */
   expiresAt?: string;
-  /** Why it came to nothing. */
+  /** The failure reason. */
   failure?: string;
   finishedAt?: string;
   format: CdrExportFormat;
   id: string;
-  /** The application whose `cdr_url` is told when it is ready, or has failed. */
+  /** The application whose `cdr_url` is notified when the export is ready or fails. */
   notifyApplication?: string;
-  /** The file's length so far. */
+  /** The file size so far, in bytes. */
   octets: number;
-  /** The start of the last record so far. The newest come first: what is older is still to come. */
+  /** The start time of the last record written. Records are written newest first. */
   reachedAt?: string;
-  /** Records so far. There is no total: nothing is counted beforehand. */
+  /** The number of records written so far. The total is not known in advance. */
   records: number;
-  /** The schedule that it comes from. */
+  /** The schedule that created the export. */
   scheduleId?: string;
   /** `waiting`, `running`, `ready`, `failed`, `cancelled` or `expired`. */
   state: string;
   /**
-   * Of a file that is ready: a fresh link for whoever has no credentials; it expires. Absent where
-   * the file shows what the credential may not see.
+   * A new, expiring download link that needs no credentials. Absent if the file is not ready or
+   * contains data that the credential cannot read.
    */
   url?: string;
 }
 
-/** What becomes of the records. */
+/** The export's output format. */
 export type CdrExportFormat = "csv" | "jsonl" | "xlsx" | "push";
 
-/** An export that is ordered. */
+/** The export to create. */
 export interface CdrExportOrder {
-  /** The same as those of the list; absent: every record. */
+  /** The same filters as in the CDR search. Default: all records. */
   conditions?: CdrConditions;
   /** With `xlsx`: times are date cells in the account's zone instead of 14-digit texts. */
   dateCells?: boolean;
   format?: CdrFileFormat;
   /**
-   * An application's `appSid`: its `cdr_url` gets the signed callback `cdr.export` when the file is
-   * ready, or has failed. Needs the scope `deliveries:resend` besides.
+   * The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when the
+   * file is ready or fails. Also requires the `deliveries:resend` scope.
    */
   notifyApplication?: string;
 }
@@ -1288,50 +1287,50 @@ export interface CdrExportOrder {
 export interface CdrExportPage {
   /** Newest first. */
   exports: CdrExport[];
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
 }
 
-/** An export that comes again. */
+/** A recurring export. */
 export interface CdrExportSchedule {
-  /** Which records. */
+  /** The record filters. */
   conditions: unknown;
-  /** Calls that began before are covered by the exports until now. */
+  /** Exports so far cover the calls that started before this time. */
   coveredTo: string;
   createdAt: string;
-  /** Minute, hour, day of the month, month, day of the week. */
+  /** A cron expression: minute, hour, day of month, month and day of week. */
   cron: string;
   /** With `xlsx`: times are date cells in the account's zone instead of 14-digit texts. */
   dateCells?: boolean;
   format: CdrExportFormat;
   id: string;
-  /** The end of what the next export covers. */
+  /** The end of the period that the next export covers. */
   nextAt: string;
-  /** The application whose `cdr_url` is told of each. */
+  /** The application whose `cdr_url` is notified of each export. */
   notifyApplication?: string;
-  /** The zone of these. */
+  /** The time zone of `cron`. */
   zone: string;
 }
 
-/** A schedule that is wanted. */
+/** The export schedule to create. */
 export interface CdrExportScheduleOrder {
   /**
-   * The same as those of the list. `since` and `until` are the schedule's: each export covers what
-   * began since the one before.
+   * The same filters as in the CDR search. The schedule sets `since` and `until`: each export covers
+   * the calls that started since the previous one.
    */
   conditions?: CdrConditions;
-  /** Minute, hour, day of the month, month, day of the week: `0 2 * * *` is two o'clock each night. */
+  /** Minute, hour, day of month, month and day of week. `0 2 * * *` runs daily at 02:00. */
   cron?: string;
   /** With `xlsx`: times are date cells in the account's zone instead of 14-digit texts. */
   dateCells?: boolean;
-  /** `push` needs the scope `deliveries:resend` besides. */
+  /** The output format. `push` also requires the `deliveries:resend` scope. */
   format?: CdrExportFormat;
   /**
-   * An application's `appSid`: its `cdr_url` gets the signed callback `cdr.export` when an export is
-   * ready, or has failed. Needs the scope `deliveries:resend` besides.
+   * The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when an
+   * export is ready or fails. Also requires the `deliveries:resend` scope.
    */
   notifyApplication?: string;
-  /** The zone of these, such as `Asia/Shanghai`; absent: the account's. */
+  /** The time zone of `cron`, such as `Asia/Shanghai`. Default: the account's. */
   zone?: string;
 }
 
@@ -1341,7 +1340,7 @@ export interface CdrExportSchedules {
   schedules: CdrExportSchedule[];
 }
 
-/** A file's format. */
+/** A file format. */
 export type CdrFileFormat = "csv" | "jsonl" | "xlsx";
 
 /** A page of call detail records. */
@@ -1349,47 +1348,47 @@ export interface CdrPage {
   /** Newest first. */
   cdrs: CallDetailRecord[];
   /**
-   * Where the next page begins; absent behind the last record. A page may be short, even empty, and
-   * have one: see `scannedUntil`.
+   * The cursor for the next page. Absent after the last record. A short or empty page can still have
+   * one; see `scannedUntil`.
    */
   nextCursor?: string;
   /**
-   * Conditions without an index left so many records out that the page ended here before it was
-   * full: everything that began after this time has been looked at.
+   * Set if unindexed filters reached the scan limit before the page was full. All records that
+   * started after this time have been scanned.
    */
   scannedUntil?: string;
 }
 
-/** What is to be pushed: records by `ids`, or else all that the other conditions pick. */
+/** The records to resend: those in `ids`, or otherwise all that match the filters. */
 export interface CdrPush {
-  /** Of this application. */
+  /** Filter by application. */
   application?: string;
   /** Up to 500, each a `conversationSid`, `callSid` or `callid`. */
   ids?: string[];
-  /** Begun at this time or later (RFC 3339). */
+  /** Started at or after this time (RFC 3339). */
   since?: string;
-  /** Begun before this time (RFC 3339). */
+  /** Started before this time (RFC 3339). */
   until?: string;
 }
 
-/** What a push came to. */
+/** The result of a CDR resend. */
 export interface CdrPushed {
-  /** The `webhook-id` of each callback that is on its way. */
+  /** The `webhook-id` of each queued callback. */
   callbacks?: string[];
-  /** Of a range: it is pushed in the background, and its progress can be read there. */
+  /** For a range, the background export that sends it and reports progress. */
   export?: CdrExport;
 }
 
 /** An account to choose. */
 export interface Choice {
   name: string;
-  /** Its AccountSid; empty for the platform itself. */
+  /** The AccountSid. Empty for the platform itself. */
   sid: string;
 }
 
-/** RFC 9457, with the accounts to choose from. */
+/** An error response (RFC 9457) with the accounts to choose from. */
 export interface Choices {
-  /** For `account` of the next try. */
+  /** Send one of these as `account` in the next request. */
   accounts: Choice[];
   code: string;
   errorCode: string;
@@ -1398,159 +1397,162 @@ export interface Choices {
   type: string;
 }
 
-/** Parts calls by what is known of them. */
+/** Branches on a call variable. */
 export interface ChooseStepDocument {
-  /** What is looked at: `caller`, `called`, or what a step has kept. */
+  /** The value to test: `caller`, `called` or a variable stored by a step. */
   by: string;
-  /** The step for each value; one that ends in `*` holds for all that begin so. The longest that fits counts. */
+  /** The next step for each value. A value ending in `*` matches by prefix. The longest match wins. */
   cases: Record<string, string>;
-  /** The step for all others. */
+  /** The next step if nothing matches. */
   otherwise: string;
 }
 
-/**
- * Connects two phones: the caller is rung first, then, on its behalf, the callee. Every scalar may
- * be written as a string or a number.
- */
+/** Rings the caller, then the callee, and connects them. Scalar values can be strings or numbers. */
 export interface Click2Call {
   /** The number that the caller is connected to. */
   callee: string | number;
-  /** The line number that the callee sees; absent: as above. */
+  /** The caller ID shown to the callee. Default: the application's first allowed caller ID. */
   calleeCli?: string | number;
   /** Addition: the name of a caller-ID pool, instead of `calleeCli`. */
   calleeCliPool?: string | number;
-  /** What the callee alone hears after it has answered, before the two are connected. */
+  /** The audio played only to the callee, after answering and before the parties are connected. */
   calleeVoice?: string | number;
   /**
-   * The number of who is rung first: a mobile, a landline with its area code, 400/800 and service
-   * numbers. Also taken: +86, 0086 or 86 in front, spaces, hyphens, parentheses.
+   * The number to ring first: a mobile, a landline with area code, or a 400, 800 or service number.
+   * A +86, 0086 or 86 prefix, spaces, hyphens and parentheses are accepted.
    */
   caller: string | number;
-  /**
-   * The line number that the caller sees. Absent: the account's first one that the application may
-   * show.
-   */
+  /** The caller ID shown to the caller. Default: the application's first allowed caller ID. */
   callerCli?: string | number;
   /** Addition: the name of a caller-ID pool, instead of `callerCli`. */
   callerCliPool?: string | number;
-  /** What the caller alone hears meanwhile. */
+  /** The audio played only to the caller during `calleeVoice`. */
   callerVoice?: string | number;
-  /** Where the call record goes, instead of the application's address. */
+  /** The CDR callback URL. Overrides the application's. */
   cdrUrl?: string | number;
   /**
-   * With `ringbackMode` 1: what the caller hears when the callee is not reached; absent: a spoken
-   * announcement.
+   * With `ringbackMode` 1, the audio played to the caller if the callee is not reached. Default: a
+   * spoken announcement.
    */
   failVoice?: string | number;
   /**
-   * A file of the application's media library that the caller hears after it has answered, before
-   * the callee is called.
+   * An audio file from the application's media library, played to the caller after answering and
+   * before the callee is dialled.
    */
   greetVoice?: string | number;
   /**
-   * What both hear a minute before `maxDuration` is over, where that is more than 60; absent: a
+   * The audio played to both parties one minute before `maxDuration`, if that exceeds 60. Default: a
    * spoken announcement.
    */
   lastMinVoice?: string | number;
   /**
-   * Addition: numbers of those who are called are shown as `138****0001` in callbacks, and to
-   * readers without the scope `numbers:read`.
+   * Addition: masks called numbers as `138****0001` in callbacks, and for credentials without the
+   * `numbers:read` scope.
    */
   maskedCallee?: "true" | "false" | boolean;
-  /** The longest talk in seconds, counted from when the two are connected; absent or 0: no limit. */
+  /**
+   * Maximum talk time in seconds, from when the parties are connected. Omit it or send 0 for no
+   * limit.
+   */
   maxDuration?: string | number;
-  /** 0 no recording; 1 from the callee's ringing; 2, or `true`, from its answer. */
+  /**
+   * 0 does not record. 1 records from when the callee rings. 2 or `true` records from when the
+   * callee answers.
+   */
   record?: "0" | "1" | "2" | "true" | "false" | number | boolean;
   /** 0: the caller hears the callee's ringback and failure announcements; 1: the platform's. */
   ringbackMode?: "0" | "1" | number;
-  /** With `ringbackMode` 1: what the caller hears while the callee rings; absent: a ringback tone. */
+  /**
+   * With `ringbackMode` 1, the audio played to the caller while the callee rings. Default: a
+   * ringback tone.
+   */
   ringbackVoice?: string | number;
-  /** Where status callbacks go, instead of the application's address. */
+  /** The status callback URL. Overrides the application's. */
   statusUrl?: string | number;
-  /** Your own text, at most 256 bytes of UTF-8; comes back in the callbacks. */
+  /** Your own data, returned in callbacks. At most 256 bytes of UTF-8. */
   userData?: string | number;
 }
 
-/** Takes digits of the caller. */
+/** Collects digits from the caller. */
 export interface CollectStepDocument {
-  /** The key that ends them; absent: `#`. */
+  /** The key that ends input. Default: `#`. */
   end_key?: string;
-  /** Under which name they are known from then on, here and to the customer's programs. */
+  /** The variable that stores the digits, for later steps and your backend. */
   keep_as: string;
-  /** The most digits, after which it waits for no more; absent: 32. */
+  /** Maximum number of digits, at which collection ends. Default: 32. */
   max_digits?: number;
-  /** The fewest digits; absent: 1. */
+  /** Minimum number of digits. Default: 1. */
   min_digits?: number;
-  /** The step after it. */
+  /** The next step. */
   next: string;
-  /** The step for whoever has given too few. */
+  /** The next step if too few digits are entered. */
   otherwise: string;
-  /** What is said. */
+  /** The message to play. */
   say: SayDocument[];
-  /** How often it is asked; absent: 2. */
+  /** How many times to prompt. Default: 2. */
   times?: number;
-  /** How long the next digit is waited for, seconds; absent: 5. */
+  /** Seconds to wait for the next digit. Default: 5. */
   wait_s?: number;
 }
 
-/** The configuration that the node works with. */
+/** The node's active configuration. */
 export interface ConfigStatus {
-  /** Rises with every change. */
+  /** Increases with each change. */
   version: number;
 }
 
 /** How a content is spoken. */
 export type ContentType = "voice" | "time" | "money" | "number" | "digits";
 
-/** The whole story of a conversation. */
+/** A conversation with its events. */
 export interface Conversation {
   conversationId: string;
-  /** In the order in which they happened. */
+  /** In chronological order. */
   events: TimelineEvent[];
-  /** Where its SIP messages are, if they were kept. */
+  /** The location of the SIP trace, if it was stored. */
   sip?: string;
 }
 
-/** What may be asked of one conversation. */
+/** An action on a conversation. */
 export type ConversationAction = ConversationActionCancelCall | ConversationActionAddCall;
 
-/** What may be asked of one conversation. */
+/** An action on a conversation. */
 export type ConversationActionAddCall = {
   action: "addCall";
 } & AddCall;
 
-/** What may be asked of one conversation. */
+/** An action on a conversation. */
 export type ConversationActionCancelCall = {
   action: "cancelCall";
 } & CancelCall;
 
 /** One conversation. */
 export interface ConversationAnswer {
-  /** Addition, of addCall: the third party's call. */
+  /** Addition: for `addCall`, the third party's call ID. */
   callSid?: string;
   /** The conversation. */
   conversation?: ConversationRecord;
-  /** The conversation's identifier; present when a call was accepted. */
+  /** The conversation ID. Present if a call was accepted. */
   conversationSid?: string;
-  /** Addition: what exactly is wrong, where, and what was expected. */
+  /** Addition: what was wrong, where, and what was expected. */
   errorDetail?: string;
-  /** `00000` success; else the five digits of the failure, explained at /docs/errors. */
+  /** `00000` for success, otherwise a five-digit error code. See /docs/errors. */
   statusCode: string;
-  /** `success`, or what is wrong in a few words. */
+  /** `success`, or a short error message. */
   statusMsg: string;
 }
 
-/** The envelope of every answer. */
+/** The envelope of every response. */
 export interface ConversationEnvelope {
-  /** Addition, of addCall: the third party's call. */
+  /** Addition: for `addCall`, the third party's call ID. */
   callSid?: string;
-  /** The conversation's identifier; present when a call was accepted. */
+  /** The conversation ID. Present if a call was accepted. */
   conversationSid?: string;
-  /** Addition: what exactly is wrong, where, and what was expected. */
+  /** Addition: what was wrong, where, and what was expected. */
   errorDetail?: string;
-  /** `00000` success; else the five digits of the failure, explained at /docs/errors. */
+  /** `00000` for success, otherwise a five-digit error code. See /docs/errors. */
   statusCode: string;
-  /** `success`, or what is wrong in a few words. */
+  /** `success`, or a short error message. */
   statusMsg: string;
 }
 
@@ -1562,11 +1564,11 @@ export interface ConversationLeg {
   callSid: string;
   /** `initiated`, `ringing`, `answered`, `completed`; `""` before it is dialled. */
   callStatus: string;
-  /** `completed`, `no-answer`, `time-out` or `failed`; known once it is over. */
+  /** `completed`, `no-answer`, `time-out` or `failed`, once the leg has ended. */
   cause: string;
-  /** Seconds from the answer to the end. */
+  /** Talk time in seconds, from answer to hang-up. */
   duration: string;
-  /** The line number shown. */
+  /** The caller ID. */
   from: string;
   ringTime: string;
   /** The final SIP status. */
@@ -1576,38 +1578,38 @@ export interface ConversationLeg {
   to: string;
 }
 
-/** A conversation, waiting, under way or over. */
+/** A queued, active or ended conversation. */
 export interface ConversationRecord {
   accountSid: string;
-  /** The SoftVersion of the path that it came on. */
+  /** The SoftVersion in the request path. */
   apiVersion: string;
   appSid: string;
-  /** When the two were connected. */
+  /** When the parties were connected. */
   bridgeTime: string;
-  /** `0` to `5`, as in the call record; known once it is `ended`. */
+  /** The hang-up reason, `0` to `5`, as in the CDR. Set once the state is `ended`. */
   byeType: string;
-  /** In the order in which they were dialled. */
+  /** In dialling order. */
   calls: ConversationLeg[];
   conversationSid: string;
   /** When it was accepted. */
   createTime: string;
-  /** When it was over. */
+  /** When it ended. */
   endTime: string;
   /** `caller`, `callee`, `third_party`, `api`, `time_limit` or `platform`. */
   endedBy: string;
-  /** Why it ended, in one word. */
+  /** A one-word hang-up reason. */
   hangupReason: string;
-  /** Seconds. */
+  /** The recording's duration, in seconds. */
   recordingDuration: string;
   recordingSid: string;
-  /** A fresh link, once the recording can be had. */
+  /** A new link to the recording, once it is ready. */
   recordingUrl: string;
   /**
    * `waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way` (on
    * another node) or `ended`.
    */
   state: string;
-  /** What has happened so far, in order. */
+  /** The events so far, in order. */
   timeline: ConversationTimelineEntry[];
   userData: string;
 }
@@ -1615,11 +1617,11 @@ export interface ConversationRecord {
 /** The SIP messages of a conversation. */
 export interface ConversationSip {
   conversationId: string;
-  /** How many messages were not kept for want of room. */
+  /** The number of messages dropped at the size limit. */
   dropped: number;
-  /** The calls and their tries that messages are of. */
+  /** The calls and attempts that the messages belong to. */
   legs: SipLeg[];
-  /** In the order in which they went. */
+  /** In chronological order. */
   messages: SipMessage[];
 }
 
@@ -1634,123 +1636,123 @@ export interface ConversationSummary {
   endTime: string;
   endedBy: string;
   hangupReason: string;
-  /** As in a conversation. */
+  /** The conversation's state, with the same values as in a single conversation. */
   state: string;
   userData: string;
 }
 
-/** Everything of one conversation. */
+/** A conversation's complete history. */
 export interface ConversationTimeline {
   conversation: TimelineHead;
-  /** Its callbacks in the order in which they were caused, each with every attempt. */
+  /** The callbacks in order of creation, each with all its attempts. */
   deliveries: CallbackDelivery[];
-  /** What happened, in order of time. */
+  /** The events, in chronological order. */
   events: ConversationTimelineEvent[];
-  /** By their places in the conversation. */
+  /** Sorted by position in the conversation. */
   legs: TimelineLeg[];
   recordings: Recording[];
 }
 
-/** One thing that happened. */
+/** A timeline event. */
 export interface ConversationTimelineEntry {
-  /** Whose leg it happened to; `""` where it concerns all. */
+  /** The event's leg, or `""` if it concerns the whole conversation. */
   callSeq: string;
-  /** What else is known of it; depends on `event`. */
+  /** Event details, which depend on `event`. */
   detail: unknown;
   /**
-   * What: `dialling`, `ringing`, `answered`, `connected`, `recording_started`, `ended`,
+   * The event type: `dialling`, `ringing`, `answered`, `connected`, `recording_started`, `ended`,
    * `talk_finished`, …
    */
   event: string;
-  /** Its place in the conversation, from 0. */
+  /** The position in the conversation, from 0. */
   seq: string;
   timestamp: string;
 }
 
-/** One thing that happened. */
+/** A timeline event. */
 export interface ConversationTimelineEvent {
   at: string;
-  /** What else is known of it; depends on `kind`. */
+  /** Event details, which depend on `kind`. */
   detail: unknown;
   /**
-   * What: `accepted`, `gate_decided`, `dialling`, `ringing`, `answered`, `key_pressed`, …,
+   * The event type: `accepted`, `gate_decided`, `dialling`, `ringing`, `answered`, `key_pressed`, …,
    * `media_measured`, `callback_delivered`, `callback_failed`.
    */
   kind: string;
-  /** Whose leg it happened to: the `leg` of one of `legs`. */
+  /** The event's leg, matching `leg` in `legs`. */
   leg?: number;
-  /** Since the first event. */
+  /** Milliseconds since the first event. */
   offsetMs: number;
-  /** Its number: the same in every answer, and no other's in this conversation. Order is by time. */
+  /** A stable number, unique in the conversation. Events are sorted by time, not by this number. */
   seq: number;
-  /** In words. */
+  /** A readable description. */
   title: Bilingual;
 }
 
 /** A page of conversations. */
 export interface ConversationsAnswer {
-  /** Addition, of addCall: the third party's call. */
+  /** Addition: for `addCall`, the third party's call ID. */
   callSid?: string;
-  /** The conversation's identifier; present when a call was accepted. */
+  /** The conversation ID. Present if a call was accepted. */
   conversationSid?: string;
-  /** Newest first, those that run too. */
+  /** Newest first, including active conversations. */
   conversations?: ConversationSummary[];
-  /** Addition: what exactly is wrong, where, and what was expected. */
+  /** Addition: what was wrong, where, and what was expected. */
   errorDetail?: string;
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
-  /** `00000` success; else the five digits of the failure, explained at /docs/errors. */
+  /** `00000` for success, otherwise a five-digit error code. See /docs/errors. */
   statusCode: string;
-  /** `success`, or what is wrong in a few words. */
+  /** `success`, or a short error message. */
   statusMsg: string;
 }
 
-/** Who signs in. */
+/** Sign-in credentials. */
 export interface Credentials {
   /**
-   * The AccountSid, where the address is a user of several accounts: the answer 409 lists them.
+   * The AccountSid, if the email address belongs to several accounts. The 409 response lists them.
    * Empty for the platform itself.
    */
   account?: string;
-  /** The six digits of the second factor, or a recovery code. */
+  /** The six-digit two-factor code, or a recovery code. */
   code?: string;
-  /** The user's address. */
+  /** The user's email address. */
   email: string;
-  /** Their password. */
+  /** The user's password. */
   password: string;
 }
 
-/** Where the rows are. */
+/** The database status. */
 export interface DatabaseStatus {
   bytes: number;
   /** `sqlite` or `postgresql`. */
   kind: string;
 }
 
-/** Work that was given up. */
+/** A job that was abandoned. */
 export interface DeadLetter {
-  /** When it was given up. */
+  /** When it was abandoned. */
   at: string;
-  /** How often it was tried. */
+  /** The number of attempts. */
   attempts: number;
-  /** What went wrong last. */
+  /** The last error. */
   error: string;
   /**
-   * Whether it is begun no more until you say so, because its process ended in its midst again
-   * and again. Other work goes on with its schedule, and leaves the list when it goes well.
+   * Whether the job is held until you retry it, because its process crashed repeatedly. Other jobs
+   * keep their schedule and leave the list when they succeed.
    */
   held: boolean;
   id: string;
-  /** The identifiers that it carries; empty for work that comes again and is always the same. */
+  /** The IDs in the job's payload. Empty for periodic jobs without parameters. */
   payload: unknown;
   queue: string;
-  /** Since when it failed. */
+  /** When it first failed. */
   since: string;
 }
 
-/** A page of work that was given up. */
+/** A page of dead letters. */
 export interface DeadLetterPage {
-  /** The latest first. */
+  /** Newest first. */
   deadLetters: DeadLetter[];
   nextCursor?: string;
 }
@@ -1759,68 +1761,68 @@ export interface DeadLetterPage {
 export interface DeliveryPage {
   /** Newest first. */
   deliveries: CallbackDelivery[];
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
 }
 
-/** How far a delivery is. */
+/** The delivery status. */
 export type DeliveryState = "pending" | "delivered" | "failed" | "disabled";
 
-/** Where a call goes: exactly one of these. */
+/** A call destination. Set exactly one field. */
 export interface DestinationDocument {
-  /** To one agent, wherever he is reached. */
+  /** Route to an agent's current phone. */
   agent?: string;
-  /** Through a flow. */
+  /** Route to a flow. */
   flow?: string;
-  /** To a telephone outside. */
+  /** Route to an external number. */
   number?: string;
-  /** To a queue, for its agents. */
+  /** Route to a queue. */
   queue?: string;
 }
 
-/** Room on a disk, bytes. */
+/** Disk space, in bytes. */
 export interface DiskStatus {
   free: number;
   total: number;
 }
 
-/** A number of the list. */
+/** A do-not-call entry. */
 export interface DoNotCall {
   addedAt: string;
-  /** The credential that put it there. */
+  /** The credential that added it. */
   addedBy: string;
   note: string;
-  /** National form. */
+  /** The number in national format. */
   number: string;
 }
 
-/** A page of the list. */
+/** A page of the do-not-call list. */
 export interface DoNotCallPage {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   /** Newest first. */
   numbers: DoNotCall[];
 }
 
-/** The envelope of every answer. */
+/** The envelope of every response. */
 export interface Envelope {
-  /** The call's identifier; present when a call was accepted. */
+  /** The call ID. Present if a call was accepted. */
   callid?: string;
   /**
-   * Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-   * catalogue is at /docs/errors.
+   * Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+   * /docs/errors.
    */
   errorCode?: string;
-  /** Addition: what exactly is wrong, where, and what was expected. */
+  /** Addition: what was wrong, where, and what was expected. */
   errorDetail?: string;
-  /** The request's identifier. */
+  /** The request ID. */
   requestid?: string;
   /**
-   * `0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-   * refused inside the platform; `-6` every line that may be used is down.
+   * `0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+   * invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
    */
   statusCode: string;
-  /** `succ`, or what is wrong in a few words. */
+  /** `succ`, or a short error message. */
   statusmsg: string;
 }
 
@@ -1832,13 +1834,13 @@ export interface FailedConversation {
   /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. */
   kind: string;
   reason: Bilingual;
-  /** Who was not reached. */
+  /** The number that was not reached. */
   to: string;
 }
 
-/** A URL with callbacks that are being retried, were given up or are held back. */
+/** A URL with callbacks that are retrying, have failed or are held. */
 export interface FailingReceiver {
-  /** Nothing is sent there until its callbacks are sent again. */
+  /** Whether delivery to this URL is suspended until its callbacks are resent. */
   disabled: boolean;
   lastError?: string;
   /** When the oldest of these callbacks was created. */
@@ -1846,23 +1848,23 @@ export interface FailingReceiver {
   url: string;
 }
 
-/** The first code. */
+/** A two-factor confirmation. */
 export interface FirstCode {
-  /** The six digits that the app shows. */
+  /** The six-digit code from the app. */
   code: string;
 }
 
-/** What a caller goes through before somebody talks to him (IVR): steps that lead to one another. */
+/** An IVR flow: linked steps that handle a call before it reaches an agent. */
 export interface FlowDocument {
-  /** In whose media library its recordings lie; needed where it names one. */
+  /** The application whose media library has the audio files. Required if the flow plays any. */
   application?: string;
-  /** Its name. */
+  /** The name. */
   name: string;
   /** The first step. */
   start: string;
   /** The steps by name. */
   steps: Record<string, StepDocument>;
-  /** For people. */
+  /** A display name. */
   title?: string;
 }
 
@@ -1907,22 +1909,22 @@ export interface FlowProblem {
 
 export interface FlowResource {
   document: FlowDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface FlowResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: FlowResource[];
 }
@@ -1988,7 +1990,7 @@ export interface FlowVersionList {
 }
 
 export interface FlowWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -1996,19 +1998,19 @@ export interface FlowWritten {
   resource: FlowResource;
 }
 
-/** Who forgot their password. */
+/** A password reset request. */
 export interface ForgottenPassword {
-  /** The address that they sign in with. */
+  /** The user's email address. */
   email: string;
 }
 
 /** Ends the call. */
 export interface HangUpStepDocument {
-  /** What is said before; absent: nothing. */
+  /** The message played first. Default: none. */
   say?: SayDocument[];
 }
 
-/** Hours of a date. */
+/** A time range within a day. */
 export interface HoursDocument {
   /** `HH:MM` */
   from: string;
@@ -2016,60 +2018,60 @@ export interface HoursDocument {
   to: string;
 }
 
-/** Parts business hours from the rest. */
+/** Branches on business hours. */
 export interface HoursStepDocument {
-  /** The step outside of them. */
+  /** The next step outside business hours. */
   closed: string;
-  /** The step on special days without hours; absent: as `closed`. */
+  /** The next step on special days without hours. Default: the same as `closed`. */
   holiday?: string;
-  /** The step within its hours. */
+  /** The next step during business hours. */
   open: string;
   /** The schedule. */
   schedule: string;
 }
 
-/** A number under which an account can be called (a DID). */
+/** An inbound number (DID) of an account. */
 export interface InboundNumberDocument {
-  /** Whose callbacks tell of its calls, and whose call records they are. */
+  /** The application that receives its callbacks and owns its call records. */
   application: string;
   /** A pool to choose the caller ID of outgoing legs from. Default: show this number. */
   caller_id_pool?: string;
   /** Whether to mask callers' numbers in callbacks, events and records. Default: false. */
   mask_numbers?: boolean;
-  /** For people: `Hotline`. */
+  /** A display name, such as `Hotline`. */
   name?: string;
-  /** The number, as carriers may write it; calls find it in any spelling. */
+  /** The phone number. Inbound calls match it in any format. */
   number: string;
-  /** Where its calls go; absent: the application's back end is told and steers them. */
+  /** The destination of its calls. Default: the application's backend is notified and routes them. */
   to?: DestinationDocument;
-  /** The trunks over which calls to it come; absent: any. */
+  /** The trunks that deliver its calls. Default: any. */
   trunks?: string[];
 }
 
 export interface InboundNumberResource {
   document: InboundNumberDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface InboundNumberResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: InboundNumberResource[];
 }
 
 export interface InboundNumberWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -2077,13 +2079,13 @@ export interface InboundNumberWritten {
   resource: InboundNumberResource;
 }
 
-/** An invitation that was not used yet. */
+/** A pending invitation. */
 export interface Invitation {
   createdAt: string;
   email: string;
   expiresAt: string;
   id: string;
-  /** Who made it. */
+  /** The creator of the invitation. */
   invitedBy: string;
   name?: string;
   role: string;
@@ -2093,52 +2095,55 @@ export interface Invitation {
 export interface InvitationLink {
   email: string;
   expiresAt: string;
-  /** By which it is withdrawn. */
+  /** The ID used to revoke the invitation. */
   id: string;
   role: Role;
-  /** For the one who is invited only. It is shown this once. */
+  /** The link, for the invited user only. It is returned only once. */
   url: string;
 }
 
 /** The account's invitations. */
 export interface InvitationList {
-  /** Those that were not used yet, the newest first. */
+  /** Pending invitations, newest first. */
   invitations: Invitation[];
 }
 
-/** A queue of background work, on all nodes. */
+/** A background job queue, across all nodes. */
 export interface JobQueue {
-  /** How often it went well since the platform was set up. */
+  /** The number of successful runs since installation. */
   done: number;
-  /** How often its job comes again by itself, seconds; absent: when there is a reason. */
+  /** The interval of a periodic job, in seconds. Absent if the job runs on demand. */
   everyS?: number;
   failed: number;
   lastDurationMs?: number;
-  /** What went wrong last; it may have gone well since. */
+  /** The last error. Later runs may have succeeded. */
   lastError?: string;
   lastErrorAt?: string;
-  /** When one began last. */
+  /** When the last run started. */
   lastRunAt?: string;
   name: string;
-  /** How long the first of them has been waiting, seconds. */
+  /** The wait of the oldest due job, in seconds. */
   oldestWaitingS?: number;
   running: number;
-  /** How much is due and not begun: jobs; callbacks of `wake_delivery`; exports of `exports`. */
+  /**
+   * The number of due jobs that have not started. Counts callbacks for `wake_delivery` and exports
+   * for `exports`.
+   */
   waiting: number;
 }
 
-/** Every queue. */
+/** All job queues. */
 export interface JobQueues {
   /** By name. */
   queues: JobQueue[];
 }
 
-/** Something that an account has come again. */
+/** A recurring campaign or export of an account. */
 export interface JobSchedule {
   accountSid: string;
-  /** Minute, hour, day, month, weekday, in the zone of the account or of the schedule. */
+  /** A cron expression (minute, hour, day, month, weekday) in the account's or schedule's time zone. */
   cron: string;
-  /** The campaign, or the schedule of exports. */
+  /** The ID of the campaign or export schedule. */
   id: string;
   kind: ScheduledKind;
   nextAt: string;
@@ -2147,42 +2152,42 @@ export interface JobSchedule {
 /** A page of schedules. */
 export interface JobSchedulePage {
   nextCursor?: string;
-  /** The next one first. */
+  /** Sorted by next run time. */
   schedules: JobSchedule[];
 }
 
 /** A language of the prompt packs. */
 export type Lang = "zh" | "en";
 
-/** `limits:` of an account; what is absent is not limited by the account. */
+/** An account's limits. An omitted field sets no account-level limit. */
 export interface LimitsDocument {
-  /** Calls that one callee gets at most on a day of its zone without asking for them: notices, batches and campaigns together. */
+  /** Maximum calls to one callee per day in the callee's time zone, across notifications, batches and campaigns. */
   calls_per_callee_a_day?: number;
-  /** The same for a week, from Monday on. */
+  /** The same limit per week, starting on Monday. */
   calls_per_callee_a_week?: number;
-  /** Calls at once. */
+  /** Maximum concurrent calls. */
   max_calls?: number;
-  /** New calls a second. */
+  /** Maximum new calls per second. */
   max_cps?: number;
-  /** Calls that may wait for a line; absent: the node's `calls.queue_max_len`. */
+  /** Maximum calls waiting for a line. Default: the node's `calls.queue_max_len`. */
   queue_max_len?: number;
 }
 
-/** A link, for whoever holds it. */
+/** Details of an invitation or password reset link. */
 export interface Link {
   /** The account's name. */
   account?: string;
-  /** For whom it is. */
+  /** The recipient's email address. */
   email: string;
   purpose: LinkPurpose;
 }
 
-/** What a link is for. */
+/** The purpose of a link. */
 export type LinkPurpose = "invitation" | "password_reset";
 
 /** A link's token. */
 export interface LinkToken {
-  /** What stands behind `#token=`. */
+  /** The value after `#token=` in the link. */
   token: string;
 }
 
@@ -2202,7 +2207,7 @@ export interface ListPreview {
   rows: PreviewRow[];
 }
 
-/** A conversation that is under way. */
+/** An active conversation. */
 export interface LiveConversation {
   applicationSid: string;
   conversationId: string;
@@ -2210,54 +2215,54 @@ export interface LiveConversation {
   from?: string;
   /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. */
   kind: string;
-  /** The node that carries it. */
+  /** The node that runs it. */
   node?: string;
   /** When its request was accepted. */
   startedAt: string;
   /** `queued` (for a line), `dialing`, `ringing` or `answered`. */
   state: string;
-  /** Of a click the callee, else whoever is called. */
+  /** The called number. For click-to-call, the callee. */
   to: string;
 }
 
-/** What is under way. */
+/** Current call activity. */
 export interface LiveConversations {
   /** Newest first. */
   conversations: LiveConversation[];
 }
 
-/** What is under way. */
+/** Current call activity. */
 export interface LiveLoad {
   calls: number;
   conversations: number;
-  /** The account's limit of calls at a time. */
+  /** The account's maximum concurrent calls. */
   maxCalls?: number;
-  /** Calls that wait for a line. */
+  /** Calls waiting for a line. */
   queued: number;
 }
 
-/** A request and how it was answered. Passwords, tokens, codes and files are removed. */
+/** A logged request and its response. Passwords, tokens, codes and files are removed. */
 export interface LoggedRequest {
-  /** From where it came. */
+  /** The client's IP address. */
   address: string;
   at: string;
-  /** What was answered: a `statusCode` of the published surface, or a problem's `code`. */
+  /** The published API's `statusCode`, or a problem's `code`. */
   code?: string;
-  /** The credential that it showed; absent where that was not valid. */
+  /** The credential used. Absent if it was invalid. */
   credential?: string;
-  /** The five digits of the catalogue of errors, where it failed. */
+  /** The five-digit error code, if the request failed. */
   errorCode?: string;
-  /** The answer's `x-request-id`. */
+  /** The response's `x-request-id`. */
   id: string;
   latencyMs: number;
   method: string;
-  /** With its query. */
+  /** The path, including the query string. */
   path: string;
-  /** The beginning of its body, where that was JSON. */
+  /** The start of the request body, if it was JSON. */
   requestBody?: string;
-  /** The `requestid` or `conversationSid` that it was given: its timeline is there. */
+  /** The `requestid` or `conversationSid` returned, which identifies the timeline. */
   requestId?: string;
-  /** The beginning of the answer; not of what was read with success. */
+  /** The start of the response body. Omitted for successful reads. */
   responseBody?: string;
   /** The HTTP status. */
   status: number;
@@ -2265,7 +2270,7 @@ export interface LoggedRequest {
 
 /** A page of requests. */
 export interface LoggedRequestPage {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   /** Newest first. */
   requests: LoggedRequest[];
@@ -2273,65 +2278,65 @@ export interface LoggedRequestPage {
 
 /** A signed-in user. */
 export interface Me {
-  /** The user's account; absent for the platform's operators, who name one in `Yunling-Account`. */
+  /** The user's account. Absent for operators, who select one with `Yunling-Account`. */
   account?: AccountName;
   email: string;
   name?: string;
   role: Role;
-  /** What they may do there. */
+  /** The user's scopes in the account. */
   scopes: string[];
-  /** Whether signing in needs a code too. */
+  /** Whether two-factor authentication is on. */
   secondFactor: boolean;
-  /** The zone of the 14-digit stamps of the account's call records, such as `Asia/Shanghai`. */
+  /** The time zone of the 14-digit timestamps in call records, such as `Asia/Shanghai`. */
   zone: string;
 }
 
-/** A recording of a media library. */
+/** An audio file in a media library. */
 export interface Media {
   appid: string;
-  /** The file's size. */
+  /** The file size, in bytes. */
   bytes?: number;
-  /** The file's channels; they are mixed to one. */
+  /** The original channel count. Playback is mono. */
   channels?: number;
-  /** What the file is: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`. */
+  /** The file format: `WAV`, `MP3`, `AAC`, `Ogg Vorbis` or `FLAC`. */
   format?: string;
-  /** How long it plays. */
+  /** The duration, in milliseconds. */
   lengthMs: number;
   loudness?: MediaLoudness;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The file's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   managedBy: string;
-  /** What `contents` and `finishvoice` call it. */
+  /** The name used in `contents` and `finishvoice`. */
   name: string;
-  /** Whether it was brought to the usual loudness, -20 LUFS. */
+  /** Whether loudness was normalised to -20 LUFS. */
   normalised: boolean;
-  /** The file's sample rate; it is played at 8 kHz. */
+  /** The original sample rate. Playback uses 8 kHz. */
   rateHz?: number;
   /** SHA-256 of the file, hexadecimal. */
   sha256: string;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
-  /** What its owner should know. Never a reason not to play it. */
+  /** Audio quality warnings. They never prevent playback. */
   warnings: MediaWarning[];
 }
 
-/** A recording of a media library. Its sound lies apart, under the hash of its file. */
+/** An audio file in a media library. The audio is stored separately, under its hash. */
 export interface MediaDocument {
-  /** What `contents` calls it. */
+  /** The name used in `contents`. */
   name: string;
-  /** Whether it is brought to the usual loudness; absent: it is. */
+  /** Whether to normalise loudness. Default: true. */
   normalise?: boolean;
-  /** SHA-256 of the file, 64 hex digits: one that the account has already. Others are uploaded, or come with `yunling apply`. */
+  /** The SHA-256 (64 hex digits) of a file that the account already has. Add new files by upload or with `yunling apply`. */
   sha256: string;
 }
 
-/** How loud a recording is to the ear: integrated loudness by EBU R 128, of what the telephone carries. */
+/** The integrated loudness (EBU R 128) of the telephone-band audio. */
 export interface MediaLoudness {
-  /** As it is played. */
+  /** The playback loudness. */
   afterLufs: number;
-  /** As it came. */
+  /** The original loudness. */
   beforeLufs: number;
-  /** The highest peak as it is played, dB below full scale. */
+  /** The true peak at playback, in dB relative to full scale. */
   truePeakDbtp: number;
 }
 
@@ -2339,46 +2344,46 @@ export interface MediaLoudness {
 export interface MediaPage {
   /** By name. */
   media: Media[];
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
 }
 
-/** What we received of a leg, as RFC 3550 measures it. */
+/** Reception statistics for a leg (RFC 3550). */
 export interface MediaQuality {
   /** Interarrival jitter. */
   jitterMs: number;
-  /** The share that never came. */
+  /** Packet loss, in percent. */
   lostPercent: number;
-  /** Packets that came. */
+  /** Packets received. */
   packets: number;
-  /** What the peer says that it lost of ours, if it says so. */
+  /** Packet loss reported by the peer, if available. */
   reportedLostPercent?: number;
   roundTripMs?: number;
 }
 
 export interface MediaResource {
   document: MediaDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface MediaResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: MediaResource[];
 }
 
-/** Something that the owner of a recording should know. */
+/** A warning about an audio file. */
 export interface MediaWarning {
   /**
    * `clipped`, `silent`, `long_silence`, `mixed_to_mono`, `channels_cancel`, `too_quiet`,
@@ -2389,7 +2394,7 @@ export interface MediaWarning {
 }
 
 export interface MediaWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -2397,34 +2402,34 @@ export interface MediaWritten {
   resource: MediaResource;
 }
 
-/** Lets the caller choose by a key. Keys are heard while it speaks. */
+/** Lets the caller choose an option by key. Keys are accepted during the prompt. */
 export interface MenuStepDocument {
   /** The step for each key: `0` to `9`, `*` or `#`. */
   keys: Record<string, string>;
-  /** The step for whoever has chosen nothing. */
+  /** The next step if no option is chosen. */
   otherwise: string;
-  /** What is said. */
+  /** The message to play. */
   say: SayDocument[];
-  /** How often it is said, where no key or a wrong one comes; absent: 2. */
+  /** How many times to play the prompt if no valid key is pressed. Default: 2. */
   times?: number;
-  /** How long a key is waited for after it has spoken, seconds; absent: 5. */
+  /** Seconds to wait for a key after the prompt. Default: 5. */
   wait_s?: number;
-  /** What is said after a key that leads nowhere. */
+  /** The message played after an invalid key. */
   wrong_key?: SayDocument[];
 }
 
-/** Which way a message went. */
+/** The direction of a message. */
 export type MessageDirection = "sent" | "received";
 
-/** A fresh key. */
+/** A newly created API key. */
 export interface MintedApiKey {
-  /** By which it is revoked. */
+  /** The ID used to revoke the key. */
   id: string;
-  /** The key. It is shown this once and can never be read again. */
+  /** The secret key. It is returned only once. */
   key: string;
 }
 
-/** A secret that was minted. */
+/** A generated secret. */
 export interface MintedSecret {
   account: string;
   key: string;
@@ -2433,44 +2438,44 @@ export interface MintedSecret {
   secret: string;
 }
 
-/** A key to be minted. */
+/** The API key to create. */
 export interface NewApiKey {
   /**
-   * The only addresses that it may be used from: up to 64 addresses and ranges, such as
-   * `203.0.113.0/24`, `2001:db8::/32` and `198.51.100.7`. Absent or empty: from everywhere. Browser
-   * tokens that it mints are not bound by them, because the pages that show those are elsewhere.
+   * Up to 64 allowed IP addresses or ranges, such as `203.0.113.0/24`, `2001:db8::/32` and
+   * `198.51.100.7`. If omitted or empty, any address is allowed. The restriction does not apply to
+   * browser tokens that the key creates.
    */
   allowedAddresses?: string[];
-  /** For people: what it is for. */
+  /** A label that describes the key's purpose. */
   label: string;
-  /** What it may do; at least one. */
+  /** The key's scopes. At least one is required. */
   scopes: Scope[];
 }
 
-/** What a token is to allow. Every field may be left out. */
+/** Restrictions for a browser token. All fields are optional. */
 export interface NewBrowserToken {
   /** Lets the page pass the token to PhoneKit as this agent, in place of `pwd`. */
   agentNo?: string;
-  /** The only number that the page may call from. */
+  /** The only caller number that the page can use. */
   caller?: string;
   /**
-   * Whom it is for, such as an agent's number in your own system: all tokens of one subject see and
-   * end the same conversations. Absent: nobody else's.
+   * The token's user, such as an agent ID in your system. Tokens with the same subject can read and
+   * end the same conversations. If omitted, the token shares its conversations with no other.
    */
   subject?: string;
-  /** How long it holds, seconds: 1 to 3600, 600 where absent. */
+  /** The lifetime in seconds, 1 to 3600. Default: 600. */
   ttlS?: number;
-  /** The `userData` of what the page dials. */
+  /** The `userData` for calls placed by the page. */
   userData?: string;
 }
 
-/** What a campaign says, when, how often, and what callees see. */
+/** A campaign's message, schedule, retries and caller IDs. */
 export interface NewCampaign {
   /** The application. */
   appid: string;
-  /** What callees see; absent: the application's first caller ID. */
+  /** Caller ID selection. Default: the application's first caller ID. */
   callerIds?: CampaignCallerIds;
-  /** How often one callee is called, by all campaigns of the account together. */
+  /** Call limits per callee, across all of the account's campaigns. */
   caps?: CampaignCaps;
   /**
    * URL for result callbacks. By default, the application's current `notice_url`. In an update, omit
@@ -2478,31 +2483,30 @@ export interface NewCampaign {
    */
   cdrUrl?: string;
   /**
-   * What is said, as of a notice; `{name}` in a `content` stands for the column `name` of the
-   * list.
-   * Required unless `queue` is set.
+   * The message, as in a voice notification. `{name}` in a `content` is replaced by the contact
+   * list's `name` column. Required unless `queue` is set.
    */
   contents?: CampaignContent[];
   /**
-   * Makes it a recurring campaign: minute, hour, day of the month, month, day of the week, in the
-   * zone above. Each time a run of it calls the whole list.
+   * Makes the campaign recurring: minute, hour, day of month, month and day of week, in `zone`. Each
+   * run calls the whole list.
    */
   cron?: string;
-  /** Nobody is called at or after it; RFC 3339. */
+  /** No calls are placed at or after this time (RFC 3339). */
   endsAt?: string;
-  /** Where it is told once, as `campaignFinished`, that the campaign is over; absent: nowhere. */
+  /** The URL that receives one `campaignFinished` callback when the campaign ends. Default: none. */
   finishedUrl?: string;
-  /** The key that confirms. */
+  /** The confirmation key. */
   finishkey?: string;
-  /** The voice file that is played after the confirming key. */
+  /** The audio file played after the confirmation key. */
   finishvoice?: string;
-  /** Dates in the callee's zone on which nobody is called. */
+  /** Dates without calls, in the callee's time zone. */
   holidays?: string[];
   /** Returned while `cdrUrl` is inherited. A definition sent with the same URL in both fields inherits. */
   inheritedCdrUrl?: string;
-  /** The language of contents that name none: `zh` or `en`. */
+  /** The default language of the contents: `zh` or `en`. */
   lang?: string;
-  /** For people. */
+  /** A display name. */
   name: string;
   /**
    * Follows the operator's national calendar: no calls on its holidays, and Monday's hours on its
@@ -2514,59 +2518,59 @@ export interface NewCampaign {
    * then an optional greeting, played once.
    */
   queue?: string;
-  /** The key that asks for a replay. */
+  /** The replay key. */
   repeatkey?: string;
-  /** When a number is called again; at most one for each kind of call. */
+  /** Retry rules, at most one per outcome. */
   retries?: CampaignRetry[];
   /**
    * A `schedules` resource of the account. Calls are made only while it is open, including its
    * make-up workdays.
    */
   schedule?: string;
-  /** Nobody is called before; RFC 3339. */
+  /** The earliest time to place calls (RFC 3339). */
   startsAt?: string;
-  /** How often it is said, 1 to 3; usually 2. */
+  /** The play count, 1 to 3. Default: 2. */
   times?: number;
-  /** What result callbacks echo where a row of the list has no `userdata` of its own. */
+  /** Returned in result callbacks for rows without their own `userdata`. */
   userdata?: string;
-  /** Calling hours in the callee's zone; where there are none, those that the operator allows. */
+  /** Calling hours in the callee's time zone. Default: the hours that the operator allows. */
   windows?: CallingWindow[];
-  /** The zone of callees whose number does not tell it; absent: the account's. */
+  /** The time zone used if it cannot be derived from the number. Default: the account's. */
   zone?: string;
-  /** Zones by the beginning of numbers, before those that we know. */
+  /** Time zones by number prefix. They override the built-in ones. */
   zones?: ZoneOfPrefix[];
 }
 
-/** What may be asked of an application's conversations. */
+/** A request to create a conversation. */
 export type NewConversation = NewConversationClick2Call;
 
-/** What may be asked of an application's conversations. */
+/** A request to create a conversation. */
 export type NewConversationClick2Call = {
   action: "click2call";
 } & Click2Call;
 
-/** A number for the list. */
+/** The number to add to the do-not-call list. */
 export interface NewDoNotCall {
-  /** Why, for people. */
+  /** A note, such as the reason. */
   note?: string;
-  /** In any spelling. */
+  /** The phone number, in any format. */
   number: string;
 }
 
-/** Whom to invite. */
+/** The user to invite. */
 export interface NewInvitation {
   email: string;
-  /** For people. */
+  /** A display name. */
   name?: string;
-  /** What they will be able to do; nothing that you are not. */
+  /** The user's role. It cannot exceed your own permissions. */
   role: Role;
 }
 
-/** Another password. */
+/** A password change. */
 export interface NewPassword {
-  /** The one that you have. */
+  /** The current password. */
   current: string;
-  /** The one that you want, 8 to 256 characters. */
+  /** The new password, 8 to 256 characters. */
   new: string;
 }
 
@@ -2589,204 +2593,198 @@ export interface NewQueueCall {
 /** A node. */
 export interface NodeStatus {
   isAlive: boolean;
-  /** Whether it is the one that answers. */
+  /** Whether this is the responding node. */
   isThis: boolean;
-  /** Until when it may be taken for alive; renewed every second. */
+  /** When the node's lease expires. It is renewed every second. */
   leaseUntil: string;
-  /** Its number. */
+  /** The node number. */
   node: string;
-  /** What it does: some of `api`, `calls`, `workers`. */
+  /** The node's roles: any of `api`, `calls` and `workers`. */
   roles: string[];
   startedAt?: string;
-  /** Of its program. */
+  /** The node's software version. */
   version?: string;
 }
 
 /** A request with its calls. */
 export interface NoticeAnswer {
-  /** The call's identifier; present when a call was accepted. */
+  /** The call ID. Present if a call was accepted. */
   callid?: string;
-  /** Its calls, newest first. */
+  /** The request's calls, newest first. */
   calls?: CallRecord[];
   /**
-   * Addition: the five-digit code that tells failures with the same `statusCode` apart. The
-   * catalogue is at /docs/errors.
+   * Addition: a five-digit code that distinguishes errors with the same `statusCode`. See
+   * /docs/errors.
    */
   errorCode?: string;
-  /** Addition: what exactly is wrong, where, and what was expected. */
+  /** Addition: what was wrong, where, and what was expected. */
   errorDetail?: string;
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   /** The request. */
   request?: NoticeRecord;
-  /** The request's identifier. */
+  /** The request ID. */
   requestid?: string;
   /**
-   * `0` success; `-1` authorization; `-2` the JSON; `-3` the appid; `-4` another parameter; `-5`
-   * refused inside the platform; `-6` every line that may be used is down.
+   * `0` success; `-1` authentication failed; `-2` invalid JSON; `-3` invalid appid; `-4` another
+   * invalid parameter; `-5` rejected by the platform; `-6` all eligible trunks are down.
    */
   statusCode: string;
-  /** `succ`, or what is wrong in a few words. */
+  /** `succ`, or a short error message. */
   statusmsg: string;
 }
 
-/** One thing that is said. */
+/** One item of a message. */
 export interface NoticeContent {
   /**
-   * `voice`: a file of the application's media library. `time`: `YYYY-MM-DD`, `YYYY-MM-DD HH:mm:ss`
-   * or `HH:mm`. `money`: an amount in yuan with at most 2 decimals. `number`: a cardinal. `digits`:
-   * digits and letters, one by one.
+   * `voice`: an audio file in the application's media library. `time`: `YYYY-MM-DD`,
+   * `YYYY-MM-DD HH:mm:ss` or `HH:mm`. `money`: an amount in yuan with at most 2 decimals. `number`:
+   * a cardinal number. `digits`: digits and letters, read one by one.
    */
   content: string | number;
-  /** Addition: the language that it is spoken in. */
+  /** Addition: the language of this item. */
   lang?: Lang;
-  /** What `content` is. */
+  /** The type of `content`. */
   type: ContentType;
 }
 
-/** A request that was accepted. */
+/** An accepted request. */
 export interface NoticeRecord {
-  /** The SoftVersion of the path that it came on. */
+  /** The SoftVersion in the request path. */
   apiVersion: string;
   appid: string;
   /** When it was accepted. */
   createtime: string;
-  /** The line number that the request asked for. */
+  /** The requested caller ID. */
   from: string;
   requestid: string;
   /** `accepted`, `expanding`, `cancelled` or `finished`. */
   state: string;
-  /** As the request gave it. */
+  /** The `to` value from the request. */
   to: string;
   userdata: string;
 }
 
 /**
- * A voice notice to one number. Every scalar may be written as a string or a number; unknown fields
- * are passed over.
+ * A voice notification to one number. Scalar values can be strings or numbers. Unknown fields are
+ * ignored.
  */
 export interface NoticeRequest {
-  /** The application's number. */
+  /** The application ID. */
   appid: string | number;
-  /** Addition: where the result callback goes, instead of the application's address. */
+  /** Addition: the result callback URL. Overrides the application's. */
   cdrUrl?: string | number;
-  /** What is said, in order. */
+  /** The items to play, in order. */
   contents: NoticeContent[];
   /**
    * Addition: an extension, sent as DTMF one second after the answer and before the contents. 1 to 32
    * of `0`-`9`, `*` and `#`; each comma adds a pause of one second.
    */
   extension?: string | number;
-  /** The key by which the listener confirms. Wins over `repeatkey`. */
+  /** The confirmation key. Takes precedence over `repeatkey`. */
   finishkey?: string | number;
-  /** A file of the application's media library that is played after `finishkey`. */
+  /** An audio file from the application's media library, played after `finishkey`. */
   finishvoice?: string | number;
-  /**
-   * The line number that the callee sees. Absent: the account's first one that the application
-   * may show.
-   */
+  /** The caller ID. Default: the application's first allowed caller ID. */
   from?: string | number;
   /** Addition: the name of a caller-ID pool that chooses the number for each call, instead of `from`. */
   fromPool?: string | number;
-  /** Addition: the language of contents that name none. */
+  /** Addition: the default language of the contents. */
   lang?: Lang;
-  /** The key by which the listener hears it again; 10 plays in all at most. */
+  /** The replay key. The message plays at most 10 times in total. */
   repeatkey?: string | number;
-  /** Addition: as `cdrUrl`, for status callbacks. */
+  /** Addition: the status callback URL. Overrides the application's. */
   statusUrl?: string | number;
-  /** How often the contents are played unasked. */
+  /** The play count, excluding replays that the listener requests. */
   times?: "1" | "2" | "3" | number;
   /**
-   * The number to call: a mobile number, or a landline with its area code. Also taken: +86, 0086
-   * or 86 in front, spaces, hyphens, parentheses.
+   * The number to call: a mobile, or a landline with area code. A +86, 0086 or 86 prefix, spaces,
+   * hyphens and parentheses are accepted.
    */
   to: string | number;
-  /** Your own text, at most 4 KiB of UTF-8; comes back in the result callback. */
+  /** Your own data, returned in the result callback. At most 4 KiB of UTF-8. */
   userdata?: string | number;
 }
 
-/** Hours of some days of the week. */
+/** A time range on given days of the week. */
 export interface OpenHoursDocument {
-  /** The days; absent: every day. */
+  /** The days of the week. Default: every day. */
   days?: Array<"mon" | "tue" | "wed" | "thu" | "fri" | "sat" | "sun">;
   /** `HH:MM` */
   from: string;
-  /** `HH:MM`, later than `from`, up to `24:00`: a night shift is two rows. */
+  /** `HH:MM`, later than `from`, up to `24:00`. Use two entries for an overnight range. */
   to: string;
 }
 
-/** How the account's calls go. */
+/** An overview of the account's calls. */
 export interface Overview {
   callbacks: CallbackHealth;
-  /**
-   * The hours that were asked for, oldest first, the present one last. They are those of the account's
-   * zone.
-   */
+  /** The requested hours in the account's time zone, oldest first, ending with the current hour. */
   hours: CallHour[];
-  /** The conversations that failed last, the latest first. */
+  /** Recently failed conversations, newest first. */
   lately: FailedConversation[];
   live: LiveLoad;
   today: CallDay;
 }
 
-/** Your password once more. */
+/** A password confirmation. */
 export interface OwnPassword {
   password: string;
 }
 
-/** A link to set another password. */
+/** A password reset link. */
 export interface PasswordReset {
   expiresAt: string;
-  /** For this user only. It is shown this once. */
+  /** The link, for this user only. It is returned only once. */
   url: string;
 }
 
-/** Numbers whose time begins within one hour. */
+/** Numbers that become due within one hour. */
 export interface PlannedHour {
-  /** The hour's beginning. */
+  /** The start of the hour. */
   at: string;
   numbers: number;
 }
 
-/** What would become of one number. */
+/** The dry-run result for one number. */
 export interface PlannedNumber {
-  /** Not before. */
+  /** The earliest call time. */
   at?: string;
-  /** The same in words. */
+  /** A description of the rule. */
   because?: string;
-  /** What it would see. */
+  /** The caller ID that would be used. */
   callerId?: string;
   /** `called`, `later`, `never` or `refused`. */
   fate: string;
-  /** National form. */
+  /** The number in national format. */
   number: string;
-  /** The rule that decides. */
+  /** The deciding rule. */
   rule?: string;
 }
 
-/** Says something. */
+/** Plays a message. */
 export interface PlayStepDocument {
-  /** The step after it. */
+  /** The next step. */
   next: string;
-  /** What is said. */
+  /** The message to play. */
   say: SayDocument[];
 }
 
-/** The limits and usual values in force. */
+/** The effective limits and defaults. */
 export interface Policy {
   rules: PolicyRule[];
 }
 
-/** One of them. */
+/** A limit or default. */
 export interface PolicyRule {
-  /** As documents and settings call it, with its unit: `max_calls`, `ring_ms`. */
+  /** The setting's name, including its unit, such as `max_calls` or `ring_ms`. */
   name: string;
   setBy: PolicySource;
-  /** A number or a text; absent: there is no such limit. */
+  /** A number or string. Absent if there is no limit. */
   value?: unknown;
 }
 
-/** Who set a rule. */
+/** The source of a limit or default. */
 export type PolicySource = "account" | "node" | "nobody";
 
 /** A column of a file. */
@@ -2799,63 +2797,63 @@ export interface PreviewColumn {
 
 /** A number of a file. */
 export interface PreviewRow {
-  /** National form. */
+  /** The number in national format. */
   number: string;
   /**
-   * For a campaign, each content as it is spoken, or its voice file's name. For the do-not-call list,
-   * the note.
+   * For a campaign, each content as it is spoken, or its audio file's name. For the do-not-call
+   * list, the note.
    */
   texts: string[];
 }
 
-/** RFC 9457. */
+/** An error response (RFC 9457). */
 export interface Problem {
-  /** The code's stable name. */
+  /** The stable error name. */
   code: string;
-  /** What exactly is wrong and what was expected. */
+  /** What was wrong and what was expected. */
   detail?: string;
-  /** The page that says what to do. */
+  /** The page that explains how to fix the error. */
   docs?: string;
-  /** The code's five digits. */
+  /** The five-digit error code. */
   errorCode: string;
-  /** The parameter or field that is wrong. */
+  /** The invalid parameter or field. */
   field?: string;
-  /** Names this exchange in the operator's log. */
+  /** Identifies this request in the operator's log. */
   requestId: string;
   /** The HTTP status. */
   status: number;
-  /** What is wrong, as the catalogue says it. */
+  /** The error's title: in Chinese if `Accept-Language` prefers it, otherwise in English. */
   title: string;
-  /** Where the catalogue explains it. */
+  /** The error's URL in the error catalogue. */
   type: string;
 }
 
-/** The recordings of one language, of which numbers, money, dates and times are put together. */
+/** One language's audio clips for speaking numbers, amounts, dates and times. */
 export interface PromptPack {
   /** `zh` or `en`. */
   lang: string;
-  /** Under what licence; may be empty. */
+  /** The licence. May be empty. */
   licence: string;
-  /** Its whole sentences. */
+  /** The pack's complete sentences. */
   phrases: string[];
-  /** Its name and version. */
+  /** The pack's name and version. */
   source: string;
-  /** Who speaks; may be empty. */
+  /** The speaker. May be empty. */
   voice: string;
-  /** What its maker should know. */
+  /** Warnings for the pack's author. */
   warnings: string[];
 }
 
-/** The voices in force. */
+/** The active prompt packs. */
 export interface PromptPacks {
   promptPacks: PromptPack[];
 }
 
-/** A way to sign in besides a password. */
+/** A single sign-on provider. */
 export interface Provider {
   /** For `/api/v1/oidc/{name}/start`. */
   name: string;
-  /** For the button. */
+  /** The label of the sign-in button. */
   title: string;
 }
 
@@ -2867,11 +2865,11 @@ export interface QueueCall {
   isCallBack: boolean;
   /** The queue. */
   queue: string;
-  /** Its place in the queue, RFC 3339. */
+  /** The time that determines its queue position (RFC 3339). */
   queuedAt: string;
   /** The customer's number. */
   to: string;
-  /** How often it was dialled. */
+  /** The number of dial attempts. */
   tries: number;
 }
 
@@ -2881,59 +2879,59 @@ export interface QueueCalls {
   calls: QueueCall[];
 }
 
-/** Where callers wait for an agent. Who takes its calls stands with the agents. */
+/** A queue where callers wait for an agent. Membership is set on each agent. */
 export interface QueueDocument {
-  /** What the agent hears before he is connected, so that he knows what for. */
+  /** The message played to the agent before the call is connected. */
   agent_hears?: SayDocument[];
-  /** What is said in between. */
+  /** Announcements played during the wait. */
   announcements?: AnnouncementDocument[];
-  /** After how long any agent of the queue will do, whatever he knows, seconds; absent: never. */
+  /** Seconds of waiting after which skill requirements are dropped. Default: never. */
   any_skill_after_s?: number;
-  /** In whose media library its recordings lie; needed where it names one. */
+  /** The application whose media library has the audio files. Required if the flow plays any. */
   application?: string;
-  /** Offers to call back instead of waiting on; absent: no offer. */
+  /** Offers waiting callers a call-back. Default: no offer. */
   call_back?: CallBackDocument;
-  /** What an agent can say of how a call went; absent: he is not asked. */
+  /** The dispositions that agents can assign to a call. Default: none. */
   dispositions?: string[];
-  /** How long somebody waits at most, seconds; then he goes to `when_late`. Absent: no limit. */
+  /** Maximum wait in seconds, after which the caller goes to `when_late`. Default: no limit. */
   max_wait_s?: number;
-  /** Callers who wait at once; one more goes to `when_full`. Absent: no limit. */
+  /** Maximum waiting callers. Further callers go to `when_full`. Default: no limit. */
   max_waiting?: number;
-  /** What they hear while they wait: a recording, over and over; absent: a ringing tone. */
+  /** The hold music, played in a loop. Default: a ringback tone. */
   music?: string;
-  /** Its name. */
+  /** The name. */
   name: string;
-  /** After so many calls that an agent did not answer he is paused; absent: 1. */
+  /** The number of missed calls after which an agent is paused. Default: 1. */
   pause_after_missed?: number;
-  /** Where an agent takes calls of several queues: those of the higher number first; absent: 5. */
+  /** The queue's priority for agents in several queues; higher goes first. Default: 5. */
   priority?: number;
-  /** Whether calls are recorded; absent: yes. */
+  /** Whether to record calls. Default: true. */
   record?: boolean;
-  /** How long an agent's telephone rings before the next one is asked, seconds; absent: 20. */
+  /** Seconds to ring an agent before trying the next. Default: 20. */
   ring_s?: number;
-  /** Whoever talked to an agent so many days ago or less gets the same one, if he is free; absent: whoever is free. */
+  /** Routes a caller to the agent they spoke to within this many days, if that agent is free. Default: any free agent. */
   same_agent_days?: number;
-  /** When it takes calls; absent: always. */
+  /** The schedule during which the queue is open. Default: always open. */
   schedule?: string;
-  /** What it is measured by; absent: 80 % within 20 s. */
+  /** The service-level target. Default: 80% within 20 seconds. */
   service_level?: ServiceLevelDocument;
-  /** What an agent has to know, each with how well at least. */
+  /** Required skills and minimum levels. */
   skills?: Record<string, number>;
-  /** Whom it asks first among those who are free; absent: who has been idle for longest. */
+  /** The routing strategy among free agents. Default: longest idle. */
   strategy?: "longest_idle" | "round_robin" | "fewest_calls" | "best_skilled" | "ring_all";
-  /** For people. */
+  /** A display name. */
   title?: string;
-  /** What callers hear first, before they wait. */
+  /** The greeting played before the wait. */
   welcome?: SayDocument[];
-  /** Where callers go outside of the schedule; absent: they are told and hung up on. */
+  /** The destination outside the schedule. Default: play a message and hang up. */
   when_closed?: DestinationDocument;
-  /** Where callers go whom it cannot take; absent: they are told and hung up on. */
+  /** The destination when the queue is full. Default: play a message and hang up. */
   when_full?: DestinationDocument;
-  /** Where callers go who have waited too long; absent: they are told and hung up on. */
+  /** The destination after the maximum wait. Default: play a message and hang up. */
   when_late?: DestinationDocument;
-  /** Where callers go while no agent of the queue is on duty; absent: they wait. */
+  /** The destination when no agent is on duty. Default: keep waiting. */
   when_nobody?: DestinationDocument;
-  /** How long an agent has for the rest of the work after a call before the next one comes, seconds; absent: 0. */
+  /** Wrap-up time after each call, in seconds. Default: 0. */
   wrap_up_s?: number;
 }
 
@@ -2985,22 +2983,22 @@ export interface QueueReport {
 
 export interface QueueResource {
   document: QueueDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface QueueResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: QueueResource[];
 }
@@ -3025,15 +3023,15 @@ export interface QueueState {
   waiting: number;
 }
 
-/** Lets the caller wait for an agent. */
+/** Puts the caller in a queue. */
 export interface QueueStepDocument {
-  /** The step where the queue gives the caller up, instead of where the queue would send him. */
+  /** The next step on queue overflow. Overrides the queue's own destinations. */
   otherwise?: string;
-  /** Before others in the queue: the higher number first; absent: 5. */
+  /** The call's priority in the queue; higher goes first. Default: 5. */
   priority?: number;
   /** The queue. */
   queue: string;
-  /** What the agent has to know besides what the queue asks for, each with how well at least. */
+  /** Required skills and minimum levels, in addition to the queue's. */
   skills?: Record<string, number>;
 }
 
@@ -3052,7 +3050,7 @@ export interface QueueSummary {
 }
 
 export interface QueueWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -3068,46 +3066,46 @@ export interface Recording {
   createdAt: string;
   deletedAt?: string;
   durationMs: number;
-  /** What went wrong. */
+  /** The failure reason. */
   failure?: string;
-  /** What could not be written in time, and is silent in it. */
+  /** Milliseconds of audio that could not be written in time and were replaced by silence. */
   lostMs: number;
-  /** The file's length. */
+  /** The file size, in bytes. */
   octets: number;
   readyAt?: string;
   recordingId: string;
-  /** `writing`, `ready`, `failed` (there is no file of it) or `deleted`. */
+  /** `writing`, `ready`, `failed` (no file) or `deleted`. */
   state: string;
-  /** A fresh link for whoever has no credentials; it expires. */
+  /** A new, expiring download link that needs no credentials. */
   url?: string;
 }
 
 /** A page of recordings. */
 export interface RecordingPage {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   /** Newest first. */
   recordings: Recording[];
 }
 
-/** For the day when the app is lost. */
+/** Recovery codes, for use if the authenticator app is lost. */
 export interface RecoveryCodes {
-  /** Each is good once in the place of a code. They are shown this once. */
+  /** Single-use replacements for a two-factor code. They are returned only once. */
   recoveryCodes: string[];
 }
 
-/** A line that was passed over. */
+/** A rejected line. */
 export interface RejectedLine {
-  /** From 1. */
+  /** The line number, from 1. */
   line: number;
   reason: string;
 }
 
 /** The calls of one hour. */
 export interface ReportHour {
-  /** Confirmed ones too. */
+  /** Answered calls, including confirmed ones. */
   answered: number;
-  /** The hour's beginning. */
+  /** The start of the hour. */
   at: string;
   calls: number;
   confirmed: number;
@@ -3117,104 +3115,101 @@ export interface ReportHour {
 /** The length of a report's intervals, in the account's zone. */
 export type ReportInterval = "half_hour" | "hour" | "day";
 
-/**
- * Which deliveries are to be sent again. Conditions are joined by "and"; `since` or `conversationId`
- * must be given.
- */
+/** The deliveries to resend. Filters are combined with AND. `since` or `conversationId` is required. */
 export interface ResendRequest {
-  /** Only those of this conversation. */
+  /** Filter by conversation. */
   conversationId?: string;
   /** If true, only failing callbacks. With the state `pending`, those that are being retried. */
   failing?: boolean;
-  /** Caused at this time or later (RFC 3339). */
+  /** Created at or after this time (RFC 3339). */
   since?: string;
-  /** Only those in this state. By default, all failing callbacks. */
+  /** Filter by state. Default: all failing callbacks. */
   state?: DeliveryState;
-  /** Caused before this time (RFC 3339). */
+  /** Created before this time (RFC 3339). */
   until?: string;
 }
 
-/** What was done. */
+/** The result of a resend. */
 export interface Resent {
-  /** How many deliveries are due now. */
+  /** The number of deliveries queued. */
   resent: number;
 }
 
 export interface ResourceChanges {
   changes: Array<{
-    /** What is stored; absent: nothing. */
+    /** The current value, if any. */
     from?: unknown;
-    /** `limits.max_calls` */
+    /** The field path, such as `limits.max_calls`. */
     path: string;
-    /** What would happen to a secret, which is not shown. */
+    /** The change to a secret. Its value is not shown. */
     secret?: "set" | "mint" | "remove" | "conflict";
-    /** What would be stored; absent: nothing. */
+    /** The new value, if any. */
     to?: unknown;
   }>;
-  /** What stands in the way: as long as there is one, nothing can be changed. */
+  /** Problems that must be fixed before any change can be applied. */
   problems: string[];
 }
 
-/** A caller ID rests when fewer than `below_percent` of its last `over_calls` calls were answered. */
+/** Suspends a caller ID when fewer than `below_percent` of its last `over_calls` calls were answered. */
 export interface RestDocument {
-  /** Percent. */
+  /** A percentage. */
   below_percent: number;
-  /** With fewer calls it is not judged. */
+  /** The number of calls required before the rate is evaluated. */
   over_calls: number;
-  /** So long, minutes; then it is judged anew. */
+  /** The suspension time in minutes, after which the rate is evaluated again. */
   rest_min: number;
 }
 
-/** What a call came to that is tried again. */
+/** The call outcome that triggers a retry. */
 export type RetryAfter = "busy" | "no_answer" | "failed" | "unconfirmed";
 
-/** What a user may do. */
+/** A user role. */
 export type Role = "operator" | "owner" | "admin" | "analyst" | "supervisor" | "agent";
 
-/** A fresh signing secret. */
+/** A new signing secret. */
 export interface RotatedSecret {
-  /** `whsec_` and base64 (Standard Webhooks). It is shown this once and can never be read again. */
+  /** `whsec_` followed by Base64 (Standard Webhooks). It is returned only once. */
   secret: string;
 }
 
-/** A fresh token. */
+/** A new token. */
 export interface RotatedToken {
-  /** The AccountToken. It is shown this once and can never be read again. */
+  /** The AccountToken. It is returned only once. */
   token: string;
 }
 
-/** Which trunks carry calls to the numbers that begin with a prefix; the platform's own. */
+/** A platform-wide route, which selects trunks by number prefix. */
 export interface RouteDocument {
-  /** The beginning of the numbers: `+86139`, `0086139` and `139` are the same; its name among the routes. */
+  /** The number prefix, which also identifies the route. `+86139`, `0086139` and `139` are equivalent. */
   prefix: string;
-  /** The trunks, in the order in which they are tried; of them a call takes those that carry its caller ID. */
+  /** The trunks in failover order. A call uses only those that carry its caller ID. */
   trunks: string[];
 }
 
 export interface RouteResource {
   document: RouteDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface RouteResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: RouteResource[];
 }
 
 export interface RouteWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -3222,56 +3217,56 @@ export interface RouteWritten {
   resource: RouteResource;
 }
 
-/** One item of what a caller hears, as in the `contents` of a notice. */
+/** One item of a message, as in a notification's `contents`. */
 export interface SayDocument {
-  /** What is said; of a `voice` the file in the application's media library. `{name}` stands for what is known of the call under that name. */
+  /** The value to speak, or for `voice` an audio file in the application's media library. `{name}` is replaced by that call variable. */
   content: string;
-  /** `zh` or `en`; absent: `zh`. */
+  /** `zh` or `en`. Default: `zh`. */
   lang?: "zh" | "en";
   /** `voice`, `time`, `money`, `number` or `digits`. */
   type: string;
 }
 
-/** When somebody is there: business hours, holidays, and working days that make up for them. */
+/** Business hours, holidays and make-up workdays. */
 export interface ScheduleDocument {
-  /** The usual week. A day without hours is closed. */
+  /** Weekly hours. A day without hours is closed. */
   hours: OpenHoursDocument[];
-  /** Its name. */
+  /** The name. */
   name: string;
   /** Follows the operator's national calendar: closed on its holidays, and open with Monday's hours on its make-up workdays. `special_days` take precedence. */
   national_calendar?: boolean;
-  /** Dates on which the usual week does not hold. Of two that hold a date the first one counts. */
+  /** Dates that override the weekly hours. The first matching entry applies. */
   special_days?: SpecialDaysDocument[];
-  /** For people. */
+  /** A display name. */
   title?: string;
-  /** The zone of its hours and dates; absent: the account's. */
+  /** The time zone of the hours and dates. Default: the account's. */
   zone?: string;
 }
 
 export interface ScheduleResource {
   document: ScheduleDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface ScheduleResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: ScheduleResource[];
 }
 
 export interface ScheduleWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -3279,64 +3274,64 @@ export interface ScheduleWritten {
   resource: ScheduleResource;
 }
 
-/** What comes again by a cron schedule. */
+/** The type of scheduled work. */
 export type ScheduledKind = "campaign" | "cdr_export";
 
-/** What a key may do. */
+/** A permission of an API key. */
 export type Scope = "notices:send" | "calls:dial" | "calls:read" | "numbers:read" | "recordings:read" | "deliveries:read" | "deliveries:resend" | "media:read" | "media:write" | "keys:manage" | "settings:read" | "settings:write" | "users:manage" | "audit:read" | "accounts:manage";
 
-/** A second factor that waits for its first code. */
+/** A two-factor setup that awaits confirmation. */
 export interface SecondFactor {
-  /** For an authenticator app that takes it by hand. */
+  /** The secret, for manual entry in an authenticator app. */
   secret: string;
-  /** For a QR code. */
+  /** The URI to show as a QR code. */
   uri: string;
 }
 
-/** So many percent of the callers are to be answered within so many seconds. */
+/** The target percentage of calls to answer within a given time. */
 export interface ServiceLevelDocument {
-  /** Percent. */
+  /** A percentage. */
   percent: number;
-  /** Seconds. */
+  /** The time in seconds. */
   within_s: number;
 }
 
 /** A session. */
 export interface Session {
-  /** From where the user signed in. */
+  /** The IP address at sign-in. */
   address: string;
   createdAt: string;
-  /** Whether it is the one that asks. */
+  /** Whether this is the current session. */
   current: boolean;
-  /** When it ends if nobody goes on with it. */
+  /** When the session expires unless it is refreshed. */
   expiresAt: string;
   id: string;
-  /** When it was refreshed the last time. */
+  /** When the session was last refreshed. */
   lastUsedAt: string;
-  /** With which program. */
+  /** The browser's user agent. */
   userAgent: string;
 }
 
-/** What is offered. */
+/** The session timer values to offer. */
 export interface SessionIntervalsDocument {
-  /** How long a call may go without a refresh, seconds. */
+  /** The session interval, in seconds. */
   interval_s?: number;
-  /** The shortest interval that the peer may ask of us, seconds. */
+  /** The minimum session interval accepted from the peer, in seconds. */
   min_s?: number;
-  /** Who refreshes; absent: as the peer likes. */
+  /** The side that refreshes the session. Default: the peer chooses. */
   refresher?: "us" | "peer";
 }
 
 export interface SessionList {
-  /** Those that are not over, the newest first. */
+  /** Active sessions, newest first. */
   sessions: Session[];
 }
 
-/** How one can sign in here. */
+/** The available sign-in options. */
 export interface SignInOptions {
   /**
-   * Whether invitations and links to set another password are sent by mail, and who forgot theirs can
-   * ask for one. Where they are not, whoever makes a link hands it over.
+   * Whether invitations and password reset links are emailed, and users can request a reset. If
+   * false, a link's creator must pass it on.
    */
   mail: boolean;
   oidc: Provider[];
@@ -3344,19 +3339,19 @@ export interface SignInOptions {
 
 /** A signed-in user. */
 export interface SignedIn {
-  /** For `Authorization: Bearer`, ten minutes long. */
+  /** The token for `Authorization: Bearer`. Valid for ten minutes. */
   accessToken: string;
-  /** Until when it holds; refresh the session before. */
+  /** The expiry time. Refresh the session before then. */
   expiresAt: string;
   me: Me;
 }
 
-/** How the messages are given. */
+/** The output format of a SIP trace. */
 export type SipFormat = "json" | "ladder" | "text" | "pcap";
 
-/** One call, as far as there are messages of it. */
+/** A call in a SIP trace. */
 export interface SipLeg {
-  /** Counted from 0: one for each trunk tried. */
+  /** The attempt numbers, from 0, with one per trunk tried. */
   attempts: number[];
   callId: string;
 }
@@ -3364,90 +3359,90 @@ export interface SipLeg {
 /** One SIP message. Its credentials are removed. */
 export interface SipMessage {
   at: string;
-  /** Which try of it, from 0. */
+  /** The attempt number, from 0. */
   attempt: number;
   cseq: string;
   direction: MessageDirection;
-  /** The call. */
+  /** The call ID. */
   leg: string;
-  /** Our address. */
+  /** The platform's address. */
   local: string;
-  /** Of a request. */
+  /** The method, for a request. */
   method?: string;
-  /** The carrier's. */
+  /** The carrier's address. */
   remote: string;
-  /** The same bytes went the same way before. */
+  /** Whether the message is a retransmission. */
   repeated: boolean;
   startLine: string;
-  /** Of a response. */
+  /** The status code, for a response. */
   status?: number;
-  /** The whole message. */
+  /** The full message. */
   text: string;
   /** `udp`, `tcp` or `tls`. */
   transport: string;
 }
 
-/** One date or several in a row. */
+/** A date or date range. */
 export interface SpecialDaysDocument {
   /** The first date, `YYYY-MM-DD`. */
   from: string;
-  /** The hours on these dates; absent: closed, a holiday. */
+  /** The hours on these dates. Default: closed. */
   hours?: HoursDocument[];
-  /** For people: `Spring Festival`. */
+  /** A display name, such as `Spring Festival`. */
   title?: string;
-  /** The last date; absent: the same. */
+  /** The last date. Default: the first date. */
   to?: string;
 }
 
-/** A step: exactly one of these. */
+/** A step. Set exactly one field. */
 export interface StepDocument {
-  /** Asks the customer's own program. */
+  /** Sends an HTTP request to your backend. */
   ask?: AskStepDocument;
-  /** Parts calls by what is known of them. */
+  /** Branches on a call variable. */
   choose?: ChooseStepDocument;
-  /** Takes digits of the caller: a customer's number, a postal code. */
+  /** Collects digits, such as a customer number or postal code. */
   collect?: CollectStepDocument;
   /** Ends the call. */
   hang_up?: HangUpStepDocument;
-  /** Parts business hours from the rest. */
+  /** Branches on business hours. */
   hours?: HoursStepDocument;
-  /** Lets the caller choose by a key. */
+  /** Lets the caller choose an option by key. */
   menu?: MenuStepDocument;
-  /** Says something. */
+  /** Plays a message. */
   play?: PlayStepDocument;
-  /** Lets the caller wait for an agent. */
+  /** Puts the caller in a queue. */
   queue?: QueueStepDocument;
-  /** Passes the call on. */
+  /** Transfers the call. */
   transfer?: TransferStepDocument;
-  /** Takes a message. */
+  /** Records a voicemail. */
   voicemail?: VoicemailStepDocument;
 }
 
-/** How the platform stands. */
+/** The platform's status. */
 export interface SystemStatus {
-  /** Calls that were dialled and are not over, on all nodes. */
+  /** Active calls on all nodes. */
   callsNow: number;
   config: ConfigStatus;
   database: DatabaseStatus;
-  /** Of this node's data folder. */
+  /** The disk that holds this node's data folder. */
   disk?: DiskStatus;
   nodes: NodeStatus[];
-  /** Of this node's program. */
+  /** This node's software version. */
   version: string;
 }
 
-/** One thing that happened. */
+/** A timeline event. */
 export interface TimelineEvent {
   at: string;
-  /** What else is known of it; depends on `kind`. */
+  /** Event details, which depend on `kind`. */
   detail: unknown;
-  /** What happened: `accepted`, `dialling`, `ringing`, `answered`, `key_pressed`, … */
+  /** The event type: `accepted`, `dialling`, `ringing`, `answered`, `key_pressed`, … */
   kind: string;
-  /** Its place in the conversation, from 0. */
+  /** The position in the conversation, from 0. */
   seq: number;
 }
 
-/** What a timeline is of. */
+/** A summary of the conversation. */
 export interface TimelineHead {
   applicationSid: string;
   endedAt?: string;
@@ -3456,18 +3451,18 @@ export interface TimelineHead {
   id: string;
   /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. */
   kind: string;
-  /** Why it failed. */
+  /** The failure reason. */
   reason?: Bilingual;
   requestId: string;
-  /** Once it is over: `answered` or `failed`. */
+  /** `answered` or `failed`, once the conversation has ended. */
   result?: string;
   /** When its request was accepted. */
   startedAt: string;
   /** `queued`, `dialing`, `ringing`, `answered` or `ended`. */
   state: string;
-  /** Of a click the callee, else whoever is called. */
+  /** The called number. For click-to-call, the callee. */
   to: string;
-  /** The request's own text. */
+  /** The request's user data. */
   userData?: string;
 }
 
@@ -3478,16 +3473,16 @@ export interface TimelineLeg {
   answeredAt?: string;
   callId: string;
   endedAt?: string;
-  /** Its place in the conversation, from 0. */
+  /** The position in the conversation, from 0. */
   leg: number;
   /** The caller ID shown; on an incoming leg, the caller's number. */
   line?: string;
   number: string;
-  /** Once it is over: `completed`, `no-answer`, `time-out` or `failed`. */
+  /** `completed`, `no-answer`, `time-out` or `failed`, once the leg has ended. */
   outcome?: string;
   /** `caller`, `callee` or `third_party`. */
   party: string;
-  /** What its media were like, once it is over and where any flowed. */
+  /** Media quality, once the leg has ended and if it had media. */
   quality?: MediaQuality;
   /** The queue that the call came through. */
   queue?: string;
@@ -3504,80 +3499,77 @@ export interface TimelineLeg {
   startedAt?: string;
   /** `queued`, `dialing`, `ringing`, `answered` or `ended`. */
   state: string;
-  /** The one that it was last dialled on. */
+  /** The last trunk used. */
   trunk?: string;
 }
 
-/** What is believed instead of the system's authorities: `ca…` or `fingerprint`, not both. */
+/** Certificates to trust instead of the system trust store. Set either `ca…` or `fingerprint`. */
 export interface TlsDocument {
-  /** Certificates of authorities, PEM. */
+  /** CA certificates in PEM format. */
   ca?: string;
-  /** The SHA-256 fingerprint of the one certificate that is believed, whatever it says. */
+  /** The SHA-256 fingerprint of the only trusted certificate. Its contents are not checked. */
   fingerprint?: string;
 }
 
-/** Passes the call on. */
+/** Transfers the call. */
 export interface TransferStepDocument {
-  /** The step where nobody answers; absent: the call ends. */
+  /** The next step if there is no answer. Default: hang up. */
   otherwise?: string;
-  /** How long it rings there, seconds; absent: 30. */
+  /** The ring timeout, in seconds. Default: 30. */
   ring_s?: number;
-  /** Where it goes. */
+  /** The destination. */
   to: DestinationDocument;
 }
 
-/** A carrier peer, as this node sees it. */
+/** A trunk, as seen by this node. */
 export interface Trunk {
-  /** Host and port, `host` alone where the port comes from SRV records. */
+  /** The host and port, or only the host if the port comes from SRV records. */
   address: string;
   counts: TrunkCounts;
-  /** What the trunk said, or what stood in the way. */
+  /** The carrier's response or the local error. */
   detail?: string;
-  /** Who began to drain it. */
+  /** Who started the drain. */
   drainedBy?: string;
-  /** Whether it gets no new calls until it is resumed. */
+  /** Whether the trunk is draining. It gets no new calls until resumed. */
   draining: boolean;
   drainingSince?: string;
   enabled: boolean;
-  /** What was last said outside of calls (REGISTER, OPTIONS), oldest first; not in lists. */
+  /** Recent REGISTER and OPTIONS messages, oldest first. Omitted in lists. */
   lastMessages?: TrunkMessage[];
   load: TrunkLoad;
   name: string;
-  /** The node that sees it so. */
+  /** The node that reports this state. */
   node: string;
-  /** Where it is asked for signs of life. */
+  /** The OPTIONS status, if probing is enabled. */
   probe?: TrunkProbe;
-  /** Where it registers us. */
+  /** The registration status, if the trunk uses registration. */
   registration?: TrunkRegistration;
-  /** Since when; absent where it is disabled. */
+  /** When the trunk entered this state. Absent if it is disabled. */
   since?: string;
   state: TrunkState;
   /** `udp`, `tcp` or `tls`. */
   transport: string;
-  /** When a call is risked again at the latest, where it is down and that is known. */
+  /** If the trunk is down, the latest time at which a call is tried again, if known. */
   until?: string;
-  /** `not_registered`, `options_silent`, `calls_refused` or `calls_silent`, where it is down. */
+  /** Why the trunk is down: `not_registered`, `options_silent`, `calls_refused` or `calls_silent`. */
   why?: string;
 }
 
-/** What became of a trunk's calls since this node was started. */
+/** A trunk's call counters since this node started. */
 export interface TrunkCounts {
   answered: number;
-  /** Answer-seizure ratio: answered calls among those answered or failed, 0 to 1. */
+  /** The answer-seizure ratio: answered calls divided by answered and failed calls, 0 to 1. */
   asr?: number;
   dialled: number;
-  /**
-   * Calls that ended without an answer, by SIP status or by the way in which they ended: the ten
-   * most frequent.
-   */
+  /** Unanswered calls by SIP status or end reason, for the ten most frequent. */
   failedByCode: Record<string, number>;
-  /** Calls that were tried again over the next trunk. */
+  /** Calls that failed over to the next trunk. */
   failedOver: number;
-  /** Calls that went past it while it was down or being drained. */
+  /** Calls that skipped the trunk while it was down or draining. */
   skipped: number;
 }
 
-/** A carrier peer. Only `name` and `uri` must be given. */
+/** A SIP trunk to a carrier. Only `name` and `uri` are required. */
 export interface TrunkDocument {
   /** Further addresses or CIDR ranges that may send inbound calls, besides `uri`. */
   accept_from?: string[];
@@ -3585,141 +3577,141 @@ export interface TrunkDocument {
   caller_format?: "national" | "e164" | {
     prefix: string;
   };
-  /** Codecs to offer, best first; absent: pcma, pcmu. */
+  /** Codecs to offer, in order of preference. Default: pcma, pcmu. */
   codecs?: Array<"pcma" | "pcmu">;
   /** The SIP domain in the Request-URI, To and the registration, as IMS lines need it. It is never resolved: messages go to `uri`. */
   domain?: string;
-  /** Whether calls may take it; absent: yes. */
+  /** Whether calls can use the trunk. Default: true. */
   enabled?: boolean;
   /** The domain of From and of the identity header. Default: `domain`, otherwise our address. */
   from_domain?: string;
   /** The From user, in place of the caller ID. The identity header keeps the caller ID. */
   from_user?: string;
-  /** The area code (`010`) outside of which mobiles are dialled with a 0 in front. */
+  /** The trunk's area code, such as `010`. Mobiles from other areas are dialled with a leading 0. */
   home_area?: string;
-  /** The header that carries the caller's number besides From; absent: P-Asserted-Identity. */
+  /** The header that carries the caller ID in addition to From. Default: P-Asserted-Identity. */
   identity?: "none" | "p_asserted_identity" | "remote_party_id";
-  /** Calls at once; absent: no limit. */
+  /** Maximum concurrent calls. Default: no limit. */
   max_calls?: number;
-  /** New calls a second; absent: no limit. */
+  /** Maximum new calls per second. Default: no limit. */
   max_cps?: number;
   /** Addresses or CIDR ranges that may send media, besides those of the SDP and the trunk. */
   media_from?: string[];
-  /** Its name, by which caller IDs refer to it. */
+  /** The name that caller IDs refer to. */
   name: string;
-  /** How it wants numbers; absent: plain national. */
+  /** The number format that the carrier expects. Default: national. */
   number_format?: "national" | "e164" | {
     prefix: string;
   };
-  /** The digest password; stored sealed. */
+  /** The digest authentication password, stored encrypted. */
   password?: string | {
     fingerprint?: string;
     set: boolean;
   };
-  /** How often it is asked for a sign of life by OPTIONS, seconds, 0 for never; absent: 30. */
+  /** The OPTIONS interval, in seconds; 0 disables it. Default: 30. */
   probe_s?: number;
-  /** Whether we register with it; absent: no. */
+  /** Whether to register with the carrier. Default: false. */
   register?: boolean;
-  /** How long a registration shall hold, seconds; absent: an hour. The registrar may say otherwise. */
+  /** The requested registration expiry, in seconds. The registrar can override it. Default: 3600. */
   register_expires_s?: number;
-  /** The user part of the address that is registered; absent: `username`. */
+  /** The user part of the registered address. Default: `username`. */
   register_user?: string;
   /** Follows media whose source changes without a re-INVITE, as behind NAT. Default: false. */
   relatch?: boolean;
-  /** Whether provisional responses are acknowledged (RFC 3262); absent: where the peer asks for it. */
+  /** Whether to use reliable provisional responses (RFC 3262). Default: when the peer requests them. */
   reliable?: "off" | "supported" | "required";
-  /** Session timers (RFC 4028); absent: half an hour, refreshed as the peer likes. */
+  /** Session timers (RFC 4028). Default: 30 minutes, and the peer chooses the refresher. */
   session_timer?: "off" | SessionIntervalsDocument;
   /** SRTP with keys in the SDP (SDES). Use it with TLS, which protects the keys. Default: off. */
   srtp?: "off" | "optional" | "required";
-  /** Whose certificates are believed; only for `transport=tls`. Absent: those that the system trusts. */
+  /** Trusted certificates, for `transport=tls` only. Default: the system trust store. */
   tls?: TlsDocument;
-  /** Where it is. */
+  /** The carrier's SIP URI. */
   uri: string;
   /** Adds `;user=phone` to the Request-URI, To, From and the identity header. Default: false. */
   user_phone?: boolean;
-  /** The digest user that answers its challenges. */
+  /** The digest authentication username. */
   username?: string;
 }
 
-/** Every trunk. */
+/** All trunks. */
 export interface TrunkList {
-  /** By name. There are as many as the operator has configured, so there are no pages. */
+  /** Sorted by name. The list is not paginated. */
   trunks: Trunk[];
 }
 
-/** What a trunk carries now. */
+/** A trunk's current load. */
 export interface TrunkLoad {
   calls: number;
-  /** Calls sent to it within the last second. */
+  /** Calls sent in the last second. */
   cps: number;
   maxCalls?: number;
   maxCps?: number;
 }
 
-/** One SIP message that is no call's. Its credentials are removed. */
+/** A SIP message outside a call, with credentials removed. */
 export interface TrunkMessage {
   at: string;
   direction: MessageDirection;
-  /** Our address. */
+  /** The platform's address. */
   local: string;
-  /** The carrier's. */
+  /** The carrier's address. */
   remote: string;
-  /** The whole message. */
+  /** The full message. */
   text: string;
 }
 
-/** A trunk's answers to OPTIONS. */
+/** A trunk's OPTIONS probe status. */
 export interface TrunkProbe {
-  /** How often it is asked, seconds. */
+  /** The OPTIONS interval, in seconds. */
   everyS: number;
-  /** When the last one was answered or given up. */
+  /** When the last probe was answered or timed out. */
   lastAt?: string;
-  /** Of the last one, where it was answered. */
+  /** The round-trip time of the last probe, if it was answered. */
   roundTripMs?: number;
-  /** Unanswered ones in a row. */
+  /** Consecutive unanswered probes. */
   silentTimes: number;
 }
 
-/** Our registration with a trunk. */
+/** A trunk's SIP registration. */
 export interface TrunkRegistration {
-  /** Until when it holds. */
+  /** The expiry time. */
   expiresAt?: string;
-  /** The SIP status of the last try. */
+  /** The SIP status of the last attempt. */
   lastCode?: number;
-  /** `registered`, `not_registered`, or `pending` before the first answer. */
+  /** `registered`, `not_registered`, or `pending` before the first response. */
   state: string;
-  /** The registrar's words at the last failure, or what stood in the way. */
+  /** The registrar's response or the local error at the last failure. */
   text?: string;
 }
 
 export interface TrunkResource {
   document: TrunkDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface TrunkResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: TrunkResource[];
 }
 
-/** How a trunk stands. */
+/** A trunk's state. */
 export type TrunkState = "up" | "down" | "unknown" | "disabled";
 
 export interface TrunkWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -3727,29 +3719,29 @@ export interface TrunkWritten {
   resource: TrunkResource;
 }
 
-/** What came of a file. */
+/** The result of a do-not-call upload. */
 export interface UploadedDoNotCall {
-  /** Numbers that are on the list now and were not before. */
+  /** The count of numbers added. */
   added: number;
   /** Numbers that the file repeats. */
   duplicates: number;
-  /** Numbers that were there. */
+  /** The count of numbers that were already listed. */
   known: number;
-  /** The first 10,000 of them. */
+  /** The first 10,000 rejected rows. */
   reasons: RejectedLine[];
-  /** Rows that were not listed, or only in part. A header row counts. */
+  /** Rows that were rejected in whole or in part, including a header row. */
   rejected: number;
 }
 
-/** What came of a list. */
+/** The result of a contact list upload. */
 export interface UploadedList {
-  /** Those of them that are new. */
+  /** The count of numbers added. */
   added: number;
-  /** Rows that named a number again; the first one counts. */
+  /** The number of duplicate rows. The first occurrence is kept. */
   duplicates: number;
-  /** Rows that were not; `rejected.csv` says why. */
+  /** The number of rejected rows. `rejected.csv` gives the reasons. */
   rejected: number;
-  /** Numbers that the campaign has now. */
+  /** The count of numbers now in the campaign. */
   total: number;
 }
 
@@ -3757,74 +3749,74 @@ export interface UploadedList {
 export interface User {
   email: string;
   lastSignInAt?: string;
-  /** `console`, or `file:NAME` where a resource document names them. */
+  /** `console`, or `file:NAME` if a resource document defines the user. */
   managedBy: string;
   name?: string;
   role: Role;
-  /** Whether they have a second factor. */
+  /** Whether two-factor authentication is on. */
   secondFactor: boolean;
   state: UserState;
 }
 
-/** What shall change; what is absent stays. */
+/** The fields to update. Omitted fields are unchanged. */
 export interface UserChange {
-  /** Whether they may not sign in for now. Their sessions end. */
+  /** Whether sign-in is disabled. Disabling a user ends their sessions. */
   disabled?: boolean;
-  /** For people; empty: none. */
+  /** The display name. An empty string clears it. */
   name?: string;
   role?: Role;
 }
 
-/** A person who signs in to the console. */
+/** A console user. */
 export interface UserDocument {
-  /** Whether they may not sign in for now; absent: they may. */
+  /** Whether sign-in is disabled. Default: false. */
   disabled?: boolean;
-  /** The name to sign in with. */
+  /** The email address used to sign in. */
   email: string;
-  /** For people. */
+  /** A display name. */
   name?: string;
-  /** The first password; stored hashed. A later change here does nothing. */
+  /** The initial password, stored hashed. Later changes to this field are ignored. */
   password?: string | {
     fingerprint?: string;
     set: boolean;
   };
-  /** What they may do. */
+  /** The user's role. */
   role: "operator" | "owner" | "admin" | "analyst" | "supervisor" | "agent";
 }
 
 /** The account's users. */
 export interface UserList {
-  /** By address, those who were invited too. */
+  /** Sorted by email address, including invited users. */
   users: User[];
 }
 
 export interface UserResource {
   document: UserDocument;
-  /** Its name in the collection. */
+  /** The resource's key in the collection. */
   key: string;
-  /** Who manages it: `console`, or `file:` and the set that `yunling apply` keeps. */
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
   owner: string;
-  /** Which secrets it has, by the names of their fields. Equal fingerprints are equal secrets. */
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
   secrets: Record<string, {
     fingerprint: string;
     set: boolean;
   }>;
   updatedAt: string;
-  /** One more with every change; the `ETag`. */
+  /** Increases by one with each change. Also sent as the `ETag`. */
   version: number;
 }
 
 export interface UserResources {
-  /** Where the next page begins; absent on the last one. */
+  /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: UserResource[];
 }
 
-/** What a user is at the moment. */
+/** A user's status. */
 export type UserState = "active" | "invited" | "disabled";
 
 export interface UserWritten {
-  /** Secrets that were minted: shown this once. */
+  /** Generated secrets. They are returned only once. */
   minted?: Array<{
     name: string;
     secret: string;
@@ -3859,13 +3851,13 @@ export interface VoicemailPage {
   voicemails: Voicemail[];
 }
 
-/** Takes a message after a tone. It is kept and told as a recording. */
+/** Records a voicemail after a tone. It is stored and reported as a recording. */
 export interface VoicemailStepDocument {
-  /** The longest message, seconds; absent: 120. */
+  /** Maximum message length, in seconds. Default: 120. */
   max_s?: number;
-  /** The step after it; absent: the call ends. */
+  /** The next step. Default: hang up. */
   next?: string;
-  /** What is said before the tone. */
+  /** The message played before the tone. */
   say: SayDocument[];
 }
 
@@ -3882,11 +3874,11 @@ export interface Wallboard {
   queues: QueueState[];
 }
 
-/** The zone of numbers. */
+/** The time zone for a number prefix. */
 export interface ZoneOfPrefix {
-  /** Their beginning, such as `+1212` or `0991`. */
+  /** The number prefix, such as `+1212` or `0991`. */
   prefix: string;
-  /** IANA name. */
+  /** The IANA time zone name. */
   zone: string;
 }
 
@@ -3917,106 +3909,106 @@ export interface CallRecordsAgainCallback {
 export interface CallRecordsExportedCallback {
   /** The account. */
   accountSid: string;
-  /** The application that is told. */
+  /** The notified application. */
   appSid: string;
-  /** When the file is deleted, 14 digits in the account's zone. */
+  /** When the file is deleted: 14 digits, in the account's time zone. */
   expireTime: string;
   /** The export. */
   exportId: string;
-  /** Why it came to nothing. */
+  /** The failure reason. */
   failure: string;
-  /** Where the file is, for the account's credentials; takes `Range`. */
+  /** The download URL. Requires the account's credentials and supports `Range`. */
   fileUrl: string;
   /** `csv`, `jsonl`, `xlsx` or `push`. */
   format: string;
-  /** The file's length; of a push there is no file. */
+  /** The file size, in bytes. A push has no file. */
   octets: string;
-  /** How many it holds. */
+  /** The number of records. */
   records: string;
-  /** The schedule that it comes from. */
+  /** The schedule that created the export. */
   scheduleId: string;
-  /** The calls began from then on, 14 digits in the account's zone. */
+  /** The inclusive start of the exported period: 14 digits, in the account's time zone. */
   since: string;
   /** `ready`, or `failed`. */
   state: string;
   /** `cdr.export` */
   type: string;
-  /** And before then. */
+  /** The exclusive end of the exported period. */
   until: string;
 }
 
 export interface CampaignFinishedCallback {
   /** The application. */
   appid: string;
-  /** Calls that were dialled. */
+  /** The number of dialled calls. */
   calls: number;
   /** The campaign. */
   campaignId: string;
-  /** Its numbers by what they came to. */
+  /** Numbers by outcome. */
   counts: {
-    /** Somebody answered. */
+    /** Answered. */
     answered: number;
-    /** The last call met a busy line. */
+    /** The last call was busy. */
     busy: number;
-    /** The campaign was cancelled before. */
+    /** Cancelled before completion. */
     cancelled: number;
-    /** Somebody answered and pressed the confirming key. */
+    /** Answered and confirmed by key. */
     confirmed: number;
-    /** The callee sent the last call away. */
+    /** The last call was declined. */
     declined: number;
     /** The last call could not be connected. */
     failed: number;
-    /** Nobody answered the last call. */
+    /** The last call was not answered. */
     noAnswer: number;
-    /** There is no such number. */
+    /** The number does not exist. */
     noSuchNumber: number;
-    /** A rule let no call through. */
+    /** Blocked by a rule. */
     refused: number;
   };
   /** RFC 3339. */
   finishedAt: string;
-  /** For people. */
+  /** A display name. */
   name: string;
-  /** Of a run: the recurring campaign. */
+  /** For a run, the recurring campaign that it belongs to. */
   runOf?: string;
   /** RFC 3339. */
   startedAt?: string;
-  /** Whether every number was tried, or the campaign was cancelled before. */
+  /** Whether the campaign tried every number or was cancelled. */
   state: "finished" | "cancelled";
-  /** How long they talked together, seconds. */
+  /** Total talk time, in seconds. */
   talkS: number;
-  /** Its numbers. The counts add up to it. */
+  /** The count of numbers, which is the sum of the counts by outcome. */
   total: number;
-  /** As the campaign was given it; `""` where there was none. */
+  /** The campaign's user data, or `""` if it has none. */
   userdata: string;
 }
 
 export interface CaptchaResultCallback {
-  /** The same as `answertime`, where the application has switched the misprinted name on. */
+  /** The same as `answertime`. Present if the application enables this misspelt name. */
   answerime?: string;
   /** When it was answered. */
   answertime: string;
   /** The application. */
   appid: string;
-  /** The `callid` of its answer; `""` where it was never dialled. */
+  /** The `callid` returned for the request, or `""` if the number was never dialled. */
   callid: string;
-  /** Seconds from `answertime` to `endtime`; `0` unanswered. */
+  /** Seconds from `answertime` to `endtime`. `0` if unanswered. */
   duration: string;
-  /** When it was over. */
+  /** When the call ended. */
   endtime: string;
-  /** `1` not answered in time; `2` anything else: busy, rejected, failed, refused by a rule; `""` when answered. */
+  /** `1` for a ring timeout. `2` for any other failure: busy, declined, failed or blocked by a rule. `""` if answered. */
   reason: "" | "1" | "2";
-  /** The `requestid` of the request's answer. */
+  /** The `requestid` returned when the request was accepted. */
   requestid: string;
-  /** `0` if and only if the callee answered, else `1`. */
+  /** `0` if the callee answered, otherwise `1`. */
   result: "0" | "1";
-  /** When it first rang. */
+  /** When ringing started. */
   ringtime: string;
-  /** When dialling began, 14 digits in the account's zone; never dialled: when that was decided. */
+  /** When dialling started, or when the call was abandoned without dialling: 14 digits, in the account's time zone. */
   starttime: string;
-  /** The number called, in its national form. */
+  /** The called number, in national format. */
   to: string;
-  /** As the request gave it. */
+  /** The value from the request. */
   userdata: string;
 }
 
@@ -4029,9 +4021,9 @@ export interface ConversationRecordCallback {
   byeType: "0" | "1" | "2" | "3" | "4" | "5";
   /** One for each leg, newest first. */
   cdrs: Array<{
-    /** Addition: the number of the agent whose telephone was called. */
+    /** Addition: the number of the agent whose phone was called. */
     agentNo?: string;
-    /** The answer. */
+    /** When the call was answered. */
     answerTime?: string;
     /** `0` the caller, `1` the callee, `2`… third parties. */
     callSeq?: string;
@@ -4039,23 +4031,23 @@ export interface ConversationRecordCallback {
     callSid?: string;
     /** Why it ended. */
     cause?: string;
-    /** Seconds from the answer to the end. */
+    /** Talk time in seconds, from answer to hang-up. */
     duration?: string;
-    /** The line number shown. */
+    /** The caller ID. */
     from?: string;
     /** Addition. */
     hangupReason?: string;
     /** Addition: `1` if the call was answered but no media arrived from this party; otherwise left out. */
     noMedia?: string;
-    /** Addition: the queue that it came through; a click comes through none. */
+    /** Addition: the queue that the call came through. Click-to-call has none. */
     queue?: string;
-    /** The first ringing. */
+    /** When ringing started. */
     ringTime?: string;
     /** Addition. */
     sipCode?: string;
-    /** The first dial. */
+    /** When dialling started. */
     startTime?: string;
-    /** The end. */
+    /** When the call ended. */
     stopTime?: string;
     /** The number called. */
     to?: string;
@@ -4064,13 +4056,13 @@ export interface ConversationRecordCallback {
   conversationSid: string;
   /** Addition: `caller`, `callee`, `third_party`, `api`, `time_limit` or `platform`. */
   endedBy: string;
-  /** Addition: why, in one word. */
+  /** Addition: a one-word reason. */
   hangupReason: string;
-  /** Seconds. */
+  /** The duration, in seconds. */
   recordingDuration: string;
-  /** A signed link that expires; `""` without a recording. */
+  /** An expiring signed link, or `""` if there is no recording. */
   recordingUrl: string;
-  /** As the request gave it. */
+  /** The value from the request. */
   userData: string;
 }
 
@@ -4081,60 +4073,60 @@ export interface ConversationStatusCallback {
   apiVersion: string;
   /** The application. */
   appSid: string;
-  /** Why it ended; on `completed` only. */
+  /** The end cause. Only for `completed`. */
   callCause: "" | "failed" | "no-answer" | "time-out" | "completed";
   /** The leg. */
   callSid: string;
-  /** How far the leg is. */
+  /** The leg's status. */
   callStatus: "initiated" | "ringing" | "answered" | "completed";
   /** The conversation. */
   conversationSid: string;
   /** `outbound` */
   direction: string;
-  /** The line number shown. */
+  /** The caller ID. */
   from: string;
-  /** Addition: why, in one word; on `completed` only. */
+  /** Addition: a one-word reason. Only for `completed`. */
   hangupReason: string;
-  /** Addition: rises within the conversation; restores the order where a callback was tried again. */
+  /** Addition: increases within the conversation. Use it to order retried callbacks. */
   seq: string;
-  /** Addition: the final SIP status, where there was one. */
+  /** Addition: the final SIP status, if any. */
   sipCode: string;
-  /** When, 14 digits in the account's zone. */
+  /** The event time: 14 digits, in the account's time zone. */
   timestamp: string;
-  /** The number called; masked where the request says `maskedCallee`. */
+  /** The called number. Masked if the request set `maskedCallee`. */
   to: string;
-  /** As the request gave it. */
+  /** The value from the request. */
   userData: string;
 }
 
 export interface NoticeResultCallback {
-  /** The same as `answertime`, where the application has switched the misprinted name on. */
+  /** The same as `answertime`. Present if the application enables this misspelt name. */
   answerime?: string;
   /** When it was answered. */
   answertime: string;
   /** The application. */
   appid: string;
-  /** The `callid` of its answer; `""` where it was never dialled. */
+  /** The `callid` returned for the request, or `""` if the number was never dialled. */
   callid: string;
-  /** Seconds from `answertime` to `endtime`; `0` unanswered. */
+  /** Seconds from `answertime` to `endtime`. `0` if unanswered. */
   duration: string;
-  /** When it was over. */
+  /** When the call ended. */
   endtime: string;
-  /** The key by which the listener confirmed. */
+  /** The confirmation key that was pressed. */
   inputkey?: string;
-  /** `1` not answered in time; `2` anything else: busy, rejected, failed, refused by a rule; `""` when answered. */
+  /** `1` for a ring timeout. `2` for any other failure: busy, declined, failed or blocked by a rule. `""` if answered. */
   reason: "" | "1" | "2";
-  /** The `requestid` of the request's answer. */
+  /** The `requestid` returned when the request was accepted. */
   requestid: string;
-  /** `0` if and only if the callee answered, else `1`. */
+  /** `0` if the callee answered, otherwise `1`. */
   result: "0" | "1";
-  /** When it first rang. */
+  /** When ringing started. */
   ringtime: string;
-  /** When dialling began, 14 digits in the account's zone; never dialled: when that was decided. */
+  /** When dialling started, or when the call was abandoned without dialling: 14 digits, in the account's time zone. */
   starttime: string;
-  /** The number called, in its national form. */
+  /** The called number, in national format. */
   to: string;
-  /** As the request gave it. */
+  /** The value from the request. */
   userdata: string;
 }
 
@@ -4145,17 +4137,17 @@ export interface RecordingReadyCallback {
   appSid: string;
   /** The conversation. */
   conversationSid: string;
-  /** Milliseconds that could not be written in time, and are silent in it. */
+  /** Milliseconds of audio that could not be written in time and were replaced by silence. */
   lostMs: string;
-  /** The file's length. */
+  /** The file size, in bytes. */
   octets: string;
-  /** Seconds. */
+  /** The duration, in seconds. */
   recordingDuration: string;
   /** The recording. */
   recordingSid: string;
   /** A signed link that expires. */
   recordingUrl: string;
-  /** When the recording began, 14 digits in the account's zone. */
+  /** When the recording started: 14 digits, in the account's time zone. */
   startTime: string;
   /** `recording.ready` */
   type: string;
@@ -4172,17 +4164,17 @@ export interface VoicemailReceivedCallback {
   flow: string;
   /** The caller: empty if withheld, masked if the inbound number has `mask_numbers`. */
   from: string;
-  /** Milliseconds that could not be written in time, and are silent in it. */
+  /** Milliseconds of audio that could not be written in time and were replaced by silence. */
   lostMs: string;
-  /** The file's length. */
+  /** The file size, in bytes. */
   octets: string;
-  /** Seconds. */
+  /** The duration, in seconds. */
   recordingDuration: string;
   /** The recording. */
   recordingSid: string;
   /** A signed link that expires. */
   recordingUrl: string;
-  /** When the recording began, 14 digits in the account's zone. */
+  /** When the recording started: 14 digits, in the account's time zone. */
   startTime: string;
   /** The voicemail step. */
   step: string;
