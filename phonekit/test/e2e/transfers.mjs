@@ -106,6 +106,7 @@ scenario("the agent who stays in a conference gets call control on the toolbar",
   await a.ok("conference");
   assert.equal(await b.toolbar("holdCall").isVisible(), false);
   await a.ok("hangup");
+  await a.gets("call", "completed/5 completed/2", IDLE);
   await b.toolbar("holdCall").click();
   await hears([b], [t.customer, MUSIC]);
 });
@@ -115,6 +116,7 @@ scenario("a colleague's call is answered on the toolbar", async (t) => {
   await a.ok("callOut", { userNumber: "1002" });
   await b.rings(2, { coAgentNo: "1001", userNumber: "1001" });
   await b.toolbar("answer").click();
+  await b.gets("call", "answered/2");
   await a.gets("call", "up/1", { canControl: "0" });
   await hearEachOther(a, b);
 });
@@ -123,7 +125,7 @@ scenario("a consultation that is refused fails, and retrieves the customer", asy
   const a = await t.signIn("1001");
   await t.callIn(a);
   await a.ok("consult", { number: t.outside.number });
-  await a.rings(5);
+  await a.rings(5, CONNECTED);
   await t.outside.order({ refuse: { code: 486 } });
   await a.gets("call", "failed/5", { callState: "connected", failedCause: "failed" });
   await hearEachOther(a, t.customer);
