@@ -50,7 +50,7 @@ impl Dev {
         let settings = settings(&self.data, address, &resources)?;
         logging::start(&settings.log)?;
         let stop = stop_signal()?;
-        let mut node = Node::start(settings, Roles::ALL).await?;
+        let mut node = Box::pin(Node::start(settings, Roles::ALL)).await?;
         let lang = story::language();
         let zone = node.app.settings().zone.0;
         let inbox = Inbox::new(node.app.clone(), demo::WEBHOOK_SECRET.parse()?);

@@ -59,7 +59,7 @@ async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
         Some(address) => bind("http.metrics_listen", *address, roles).await?,
         None => None,
     };
-    let mut node = Node::start(settings, roles).await?;
+    let mut node = Box::pin(Node::start(settings, roles)).await?;
     let server = match listener {
         Some(listener) if roles.api => Some(listener.serve(&node, None).await?),
         Some(listener) => Some(listener.serve_health(&node)),
