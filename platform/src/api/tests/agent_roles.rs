@@ -22,6 +22,7 @@ async fn roles_limit_actions_and_a_forced_sign_out_is_audited() {
     let world = World::with_people().await;
     let file = documents::read("agents.yaml", AGENTS, world.folder.path(), &|_| None).unwrap();
     apply(&world.app, &Operator::proven("test"), &[file], Options::default()).await.unwrap();
+    crate::calls::Hub::without_calls(&world.app);
     let (agent, admin) =
         (world.bearer("agent@example.com").await, world.bearer("admin@example.com").await);
     let (id, secret) = world.key(&["calls:dial"]).await;
