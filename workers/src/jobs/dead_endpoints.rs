@@ -18,8 +18,8 @@ use crate::delivery::{alarm, hold_back};
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
 /// So long nothing was acknowledged.
 const DEAD_MS: i64 = 5 * DAY_MS;
-/// Within this time something was tried and failed: an address that nothing goes to is not judged.
-const LATELY_MS: i64 = 2 * DAY_MS;
+/// An endpoint without a failed callback this recent is not judged. Covers one retry schedule.
+const LATELY_MS: i64 = 4 * DAY_MS;
 /// Failures in a row that make an endpoint worth a look: the first day of one retry schedule.
 const SUSPICIOUS_FAILURES: u32 = 8;
 const REASON: &str = "every attempt of the last 5 days failed";
@@ -141,7 +141,7 @@ mod tests {
             (None, ago(119), ago(1), false),
             (None, None, ago(1), false),
             (None, ago(300), None, false),
-            (None, ago(300), ago(49), false),
+            (None, ago(300), ago(97), false),
         ];
         for (delivered_at, given_up_since, failed_at, dead) in cases {
             let health = Health { delivered_at, given_up_since, failed_at };
