@@ -239,7 +239,8 @@ async fn a_stream_ends_with_its_token_and_with_its_credential() {
         let data = got.text.lines().filter_map(|line| line.strip_prefix("data:")).next_back();
         serde_json::from_str(data.unwrap_or_default()).unwrap_or_default()
     };
-    let brief = token(&world, json!({ "ttlS": 1, "subject": "agent 7" })).await;
+    // Expiry is in whole seconds, so a shorter token can expire before its first use.
+    let brief = token(&world, json!({ "ttlS": 5, "subject": "agent 7" })).await;
     let got = world.ask(Method::POST, &path(), &brief, sample()).await;
     let own = got.body["conversationSid"].as_str().unwrap().to_owned();
     connected(&world, &talks, &own).await;
