@@ -25,8 +25,8 @@ async fn roles_limit_actions_and_a_forced_sign_out_is_audited() {
     crate::calls::Hub::without_calls(&world.app);
     let (agent, admin) =
         (world.bearer("agent@example.com").await, world.bearer("admin@example.com").await);
-    let (id, secret) = world.key(&["calls:dial"]).await;
-    let (key, owner) = (basic(&id, &secret), basic(ACCOUNT, TOKEN));
+    let (_, secret) = world.key(&["calls:dial"]).await;
+    let (key, owner) = (basic(ACCOUNT, &secret), basic(ACCOUNT, TOKEN));
     for (who, number, action, status) in [
         (&agent, "2001", "login", StatusCode::OK),
         (&key, "2002", "login", StatusCode::OK),
