@@ -213,12 +213,12 @@ impl Peer {
         let since = Instant::now();
         loop {
             let sockets = std::fs::read_to_string("/proc/net/udp").expect("the kernel tells");
+            // The list is read in pages, and skips rows while other sockets are being closed.
             let leg = sockets
                 .lines()
                 .map(|line| line.split_ascii_whitespace().collect::<Vec<_>>())
-                .find(|fields| fields.get(1).is_some_and(|local| local.ends_with(&waiting)))
-                .expect("the leg has a socket");
-            if leg[4].ends_with(":00000000") {
+                .find(|fields| fields.get(1).is_some_and(|local| local.ends_with(&waiting)));
+            if leg.as_ref().is_some_and(|leg| leg[4].ends_with(":00000000")) {
                 return;
             }
             assert!(since.elapsed() < PATIENCE, "the leg does not read: {leg:?}");
