@@ -6,6 +6,7 @@
 
 use std::path::{Path, PathBuf};
 
+use crate::support::bare_loop::BareLoop;
 use crate::support::carrier::Carrier;
 use crate::support::media;
 use crate::support::sound::{self, Law, Listener, RATE_HZ};
@@ -159,8 +160,8 @@ fn assert_not_heard(name: &str, heard: &[i16], lang: Lang, token: &str) {
     assert!(found.likeness < 0.8, "{name}: {token} is heard at {}", sound::seconds(found.at));
 }
 
-/// Packets came whole and 20 ms apart.
-fn assert_even(name: &str, ended: &Value) {
+/// Packets came whole, and 20 ms apart as far as the machine allowed.
+fn assert_even(name: &str, ended: &Value, bare: &BareLoop) {
     let rtp = &ended["rtp"];
     println!(
         "{name}: {} packets, spacing p50 {} ms, p99 {} ms, longest {} ms, within 20 ± 2 ms {:.1} %",
@@ -174,10 +175,17 @@ fn assert_even(name: &str, ended: &Value) {
         assert_eq!(rtp[count], 0, "{name}: {count}");
     }
     let median = rtp["spacing_p50_ms"].as_f64().unwrap();
-    assert!((19.0..=21.0).contains(&median), "{name}: the median spacing is {median} ms");
-    // Lenient, because the machine may be busy with other things; the bench measures it alone.
-    let share = rtp["share_20ms"].as_f64().unwrap();
-    assert!(share >= 0.9, "{name}: only {share} of the packets came 20 ± 2 ms apart");
+    // A call is shorter than the loop's run, so it may have met all of the loop's uneven gaps.
+    let (share, gaps) = (rtp["share_20ms"].as_f64().unwrap(), rtp["packets"].as_f64().unwrap());
+    let noise = 2.0 * f64::from(bare.uneven_gaps()) / gaps;
+    assert!(
+        (median - 20.0).abs() <= 1.0 + 2.0 * noise,
+        "{name}: the median spacing is {median} ms, with noise of {noise}"
+    );
+    assert!(
+        share >= 0.9 - noise,
+        "{name}: only {share} of the packets came 20 ± 2 ms apart, with noise of {noise}"
+    );
 }
 
 /// A carrier for each kind of handset.
@@ -205,13 +213,14 @@ async fn every_kind_of_content_is_heard_whole_and_in_order() {
         ("both languages", USUAL, Law::Pcma, "13800000300", BOTH),
         ("PCMU", PCMU, Law::Pcmu, "13800000400", CHINESE),
     ];
+    let bare = BareLoop::start();
     let calls = rows.map(|(_, carrier, _, to, items)| {
         notice(&world, carrier, to, json!({ "contents": contents(items), "times": 1 }))
     });
     let ended = futures_util::future::join_all(calls).await;
     for ((name, _, law, _, items), ended) in rows.into_iter().zip(ended) {
         let heard = Carrier::recording(&ended);
-        assert_even(name, &ended);
+        assert_even(name, &ended, &bare);
         let mut listener = Listener::new(&heard, law);
         let start = listener.expect(name, &play(law, &packs, items));
         assert!(
@@ -272,6 +281,7 @@ async fn plays_replays_and_the_finish_prompt_are_heard_as_the_keys_ask() {
             true,
         ),
     ];
+    let bare = BareLoop::start();
     let calls = rows
         .iter()
         .map(|(_, carrier, to, fields, ..)| notice(&world, *carrier, to, fields.clone()));
@@ -279,7 +289,7 @@ async fn plays_replays_and_the_finish_prompt_are_heard_as_the_keys_ask() {
     let whole = play(law, &packs, &[VOICE, DIGITS_ZH]);
     for ((name, carrier, to, fields, plays, cuts, finish), ended) in rows.into_iter().zip(ended) {
         let heard = Carrier::recording(&ended);
-        assert_even(name, &ended);
+        assert_even(name, &ended, &bare);
         let mut listener = Listener::new(&heard, law);
         for number in 0..plays {
             let before = listener.at();
@@ -329,6 +339,7 @@ async fn a_captcha_is_introduced_and_spelled_twice() {
         ("13800040100", json!({ "code": "9027" }), item(Lang::Zh, "digits", "9027", ZH)),
         ("13800040200", json!({ "code": "A7z2", "lang": "en" }), item(Lang::En, "digits", "", EN)),
     ];
+    let bare = BareLoop::start();
     let calls = rows.iter().map(|(to, fields, _)| {
         let mut body = json!({ "appid": APPID, "to": to });
         crate::support::node::merge(&mut body, fields);
@@ -347,7 +358,7 @@ async fn a_captcha_is_introduced_and_spelled_twice() {
         let code = play(Law::Pcma, &packs, &[item]);
         let once = [introduction, silence(Law::Pcma, GAP_MS), code].concat();
         let heard = Carrier::recording(&ended);
-        assert_even(name, &ended);
+        assert_even(name, &ended, &bare);
         let mut listener = Listener::new(&heard, Law::Pcma);
         listener.expect(&format!("{name}, first"), &once);
         let before = listener.at();

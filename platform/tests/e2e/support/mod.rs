@@ -9,6 +9,7 @@
 
 pub(crate) mod agent;
 pub(crate) mod api;
+pub(crate) mod bare_loop;
 pub(crate) mod batch;
 pub(crate) mod campaign;
 pub(crate) mod carrier;
