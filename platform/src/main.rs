@@ -5,17 +5,22 @@ use clap::Parser as _;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
-/// The console. `cargo xtask console` writes the folder's `.gitignore` again, so that this file is
-/// compiled anew when others have come.
-#[derive(rust_embed::RustEmbed)]
-#[folder = "assets/console/"]
-struct Console;
+/// Embeds the folders that `build.rs` names. `cargo xtask console` rewrites the console folder's
+/// `.gitignore`, so that this file is recompiled when files are added.
+macro_rules! embed_web_assets {
+    ($console:tt, $phonekit:tt) => {
+        #[derive(rust_embed::RustEmbed)]
+        #[folder = $console]
+        struct Console;
 
-#[derive(rust_embed::RustEmbed)]
-#[folder = "../phonekit/dist/"]
-#[prefix = "phonekit/"]
-#[allow_missing = true]
-struct PhoneKit;
+        #[derive(rust_embed::RustEmbed)]
+        #[folder = $phonekit]
+        #[prefix = "phonekit/"]
+        #[allow_missing = true]
+        struct PhoneKit;
+    };
+}
+include!(concat!(env!("OUT_DIR"), "/web_assets.rs"));
 
 fn main() -> std::process::ExitCode {
     yunling::console::embed(|name| {

@@ -4,41 +4,36 @@
 //! a second call nor a fresh clone of the same commit compiles it again.
 
 use crate::openapi::DESCRIPTION;
-use crate::workspace::{Workspace, run};
+use crate::workspace::Workspace;
 use crate::{console_api, packages, provision};
 use anyhow::{Context, Result};
 use std::fs;
-use std::hash::{DefaultHasher, Hash, Hasher};
-use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::path::Path;
+use yunling_web_build::console::{self, EMBEDDED, Toolchain};
+use yunling_web_build::sources::{self, STAMP};
 
-const TARGET: &str = "wasm32-unknown-unknown";
-/// Where `yunling-assets` looks for the console.
-pub(crate) const EMBEDDED: &str = "platform/assets/console";
-/// In that folder: the hash of the sources that it was built from.
-pub(crate) const STAMP: &str = "sources";
-/// Folders that are not build inputs.
-const NOT_BUILT: &[&str] = &["target", "node_modules", "tests", "test", "dist"];
 /// So many earlier builds are kept, for going back and forth between branches.
 const KEPT: usize = 8;
 
 /// Builds the console if its sources changed since it was last embedded.
 pub(crate) fn build(workspace: &Workspace) -> Result<()> {
-    let console = workspace.root().join("console");
+    let folder = workspace.root().join(console::SOURCES);
     refresh_api(workspace)?;
-    let hash = hash_of(&console)?;
+    let hash = sources::hash_of(&folder)?;
     let embedded = workspace.root().join(EMBEDDED);
-    if fs::read_to_string(embedded.join(STAMP)).is_ok_and(|stamp| stamp == hash) {
+    if sources::is_built(&embedded, &hash) {
         return Ok(());
     }
     let target_dir = workspace.target_dir().join("console");
     let built = target_dir.join("built").join(&hash);
     if !built.join(STAMP).exists() {
         eprintln!("xtask: building the console (the first time compiles its libraries: minutes)");
-        let wasm = compile(workspace, &console, &target_dir)?;
-        let mut bundle = cargo(workspace, &console, &target_dir, "run");
-        bundle.args(["--quiet", "--package", "yunling-console-bundle", "--"]);
-        run(bundle.arg(wasm).arg(&console).arg(&built))?;
+        let toolchain = Toolchain::choose();
+        if toolchain == Toolchain::Debian {
+            provision::ensure(provision::WASM)?;
+        }
+        let flags: &[&str] = if std::env::var_os("CI").is_some() { &["--locked"] } else { &[] };
+        console::build(&folder, toolchain, flags, &target_dir, &built)?;
         fs::write(built.join(STAMP), &hash)?;
         forget_old(&target_dir.join("built"))?;
     }
@@ -60,89 +55,6 @@ fn refresh_api(workspace: &Workspace) -> Result<()> {
         let path = workspace.root().join(file);
         if fs::read_to_string(&path).ok().as_ref() != Some(&text) {
             fs::write(&path, text).with_context(|| format!("cannot write {file}"))?;
-        }
-    }
-    Ok(())
-}
-
-fn cargo(workspace: &Workspace, console: &Path, target_dir: &Path, subcommand: &str) -> Command {
-    let mut command = workspace.cargo(subcommand);
-    command.current_dir(console).env("CARGO_TARGET_DIR", target_dir);
-    // CI's is clippy, which compiles without optimising as much: the browser would load more.
-    command.env_remove("RUSTC_WORKSPACE_WRAPPER");
-    command
-}
-
-/// Compiles with the toolchain's own standard library for wasm where rustup has it or gets it, else
-/// with Debian's compiler, which brings the library's sources.
-fn compile(workspace: &Workspace, console: &Path, target_dir: &Path) -> Result<PathBuf> {
-    let mut build = cargo(workspace, console, target_dir, "build");
-    if !has_target() {
-        provision::ensure(provision::WASM)?;
-        let mut debian = Command::new("/usr/bin/cargo");
-        debian.current_dir(console).arg("build").args(["-Z", "build-std=std,panic_abort"]);
-        for (name, value) in build.get_envs() {
-            match value {
-                Some(value) => debian.env(name, value),
-                None => debian.env_remove(name),
-            };
-        }
-        debian
-            .env("RUSTC", "/usr/bin/rustc")
-            .env("RUSTC_BOOTSTRAP", "1")
-            .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_LINKER", "wasm-ld-16");
-        build = debian;
-    }
-    run(build.args(["--release", "--package", "yunling-console", "--target", TARGET]))?;
-    Ok(target_dir.join(TARGET).join("release/yunling_console.wasm"))
-}
-
-fn has_target() -> bool {
-    let there = || {
-        let asked = Command::new("rustc")
-            .args(["--print", "target-libdir", "--target", TARGET])
-            .stderr(Stdio::null())
-            .output();
-        asked.is_ok_and(|answer| {
-            let folder = String::from_utf8_lossy(&answer.stdout).trim().to_owned();
-            answer.status.success() && fs::read_dir(folder).is_ok_and(|files| files.count() > 0)
-        })
-    };
-    there()
-        || (Command::new("rustup")
-            .args(["target", "add", TARGET])
-            .stdin(Stdio::null())
-            .status()
-            .is_ok_and(|status| status.success())
-            && there())
-}
-
-/// Hashes the names and contents of the build inputs in `folder`.
-pub(crate) fn hash_of(folder: &Path) -> Result<String> {
-    let mut hasher = DefaultHasher::new();
-    let mut files = Vec::new();
-    collect(folder, &mut files)?;
-    files.sort();
-    for file in files {
-        file.strip_prefix(folder).unwrap_or(&file).hash(&mut hasher);
-        fs::read(&file)?.hash(&mut hasher);
-    }
-    Ok(format!("{:016x}", hasher.finish()))
-}
-
-fn collect(folder: &Path, files: &mut Vec<PathBuf>) -> Result<()> {
-    for entry in
-        fs::read_dir(folder).with_context(|| format!("cannot list {}", folder.display()))?
-    {
-        let path = entry?.path();
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        if NOT_BUILT.contains(&&*name) {
-            continue;
-        }
-        if path.is_dir() {
-            collect(&path, files)?;
-        } else {
-            files.push(path);
         }
     }
     Ok(())
@@ -190,30 +102,4 @@ fn forget_old(builds: &Path) -> Result<()> {
         fs::remove_dir_all(path)?;
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    #![expect(clippy::unwrap_used, reason = "a panic with its line is what a test is for")]
-
-    use super::*;
-
-    #[test]
-    fn the_hash_tells_of_what_is_built_and_of_nothing_else() {
-        let folder = std::env::temp_dir().join(format!("yunling-console-{}", std::process::id()));
-        for part in ["src", "tests", "dist"] {
-            fs::create_dir_all(folder.join(part)).unwrap();
-        }
-        let changed = |file: &str, text: &str| {
-            fs::write(folder.join(file), text).unwrap();
-            hash_of(&folder).unwrap()
-        };
-        let first = changed("src/lib.rs", "one");
-        assert_eq!(changed("tests/journey.mjs", "a test"), first);
-        assert_eq!(changed("dist/PhoneKit.zip", "output"), first);
-        assert_ne!(changed("src/lib.rs", "two"), first);
-        assert_eq!(changed("src/lib.rs", "one"), first);
-        assert_ne!(changed("src/more.rs", ""), first, "an empty file has a name");
-        fs::remove_dir_all(&folder).unwrap();
-    }
 }

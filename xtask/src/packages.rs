@@ -7,22 +7,10 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+pub(crate) use yunling_web_build::npm::install as npm;
+
 /// Says which lock a folder's packages were installed from.
 const STAMP: &str = ".installed-from";
-
-/// Sees to it that `folder/node_modules` is what `folder/package-lock.json` says.
-pub(crate) fn npm(folder: &Path) -> Result<()> {
-    let lock = read(&folder.join("package-lock.json"))?;
-    let stamp = folder.join("node_modules").join(STAMP);
-    if std::fs::read_to_string(&stamp).is_ok_and(|installed| installed == lock) {
-        return Ok(());
-    }
-    run(Command::new("npm")
-        .args(["ci", "--no-audit", "--no-fund", "--loglevel=error"])
-        .current_dir(folder))?;
-    std::fs::create_dir_all(folder.join("node_modules"))?; // absent where the lock names no package
-    std::fs::write(&stamp, lock).with_context(|| format!("cannot write {}", stamp.display()))
-}
 
 /// A virtual environment with the packages of `requirements`, beside the target directory's other
 /// contents: one for each state of that file, so that clones share it.

@@ -1,25 +1,26 @@
 //! `cargo xtask phonekit`: builds `phonekit/dist`, which the binary embeds.
 
 use std::fs;
-use std::process::Command;
 
 use anyhow::{Context, Result};
+use yunling_web_build::{console, phonekit, sources};
 
-use crate::workspace::{Workspace, run};
-use crate::{console, packages, provision};
+use crate::console::invalidate_binary;
+use crate::provision;
+use crate::workspace::Workspace;
 
 /// Builds PhoneKit if its sources changed since the last build.
 pub(crate) fn build(workspace: &Workspace) -> Result<()> {
-    let folder = workspace.root().join("phonekit");
-    let hash = console::hash_of(&folder)?;
-    let stamp = folder.join("dist").join(console::STAMP);
-    if fs::read_to_string(&stamp).is_ok_and(|built| built == hash) {
+    let root = workspace.root();
+    let hash = sources::hash_of(&root.join(phonekit::SOURCES))?;
+    let built = root.join(phonekit::EMBEDDED);
+    if sources::is_built(&built, &hash) {
         return Ok(());
     }
     eprintln!("xtask: building PhoneKit");
     provision::ensure(&[provision::NODE])?;
-    packages::npm(&folder)?;
-    run(Command::new("npm").args(["run", "--silent", "build"]).current_dir(&folder))?;
-    console::invalidate_binary(&workspace.root().join(console::EMBEDDED))?;
+    phonekit::build(root)?;
+    invalidate_binary(&root.join(console::EMBEDDED))?;
+    let stamp = built.join(sources::STAMP);
     fs::write(&stamp, hash).with_context(|| format!("cannot write {}", stamp.display()))
 }

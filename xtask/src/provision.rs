@@ -4,6 +4,7 @@ use crate::workspace::run;
 use anyhow::{Result, bail};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use yunling_web_build::console;
 
 /// A program that a command needs.
 #[derive(Debug, PartialEq, Eq)]
@@ -72,8 +73,8 @@ pub(crate) const BROWSER: &[Tool] = &[
 
 /// For the console where rustup has no standard library for wasm: Debian's compiler with its sources.
 pub(crate) const WASM: &[Tool] = &[Tool::new(
-    "wasm-ld-16",
-    &["rustc-web", "cargo-web", "rust-web-src", "lld-16"],
+    console::DEBIAN_LINKER,
+    console::DEBIAN_PACKAGES,
     "links the console, with Debian's compiler beside it",
 )];
 

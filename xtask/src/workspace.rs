@@ -1,9 +1,11 @@
 //! Where the workspace stands, which target directory it builds into, and how cargo is called.
 
 use anyhow::{Context, Result, bail};
-use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use yunling_web_build::{command, install};
+
+pub(crate) use yunling_web_build::command::{run, show};
 
 /// Names the clone that a target directory was last built from.
 const CLONE_STAMP: &str = ".yunling-clone";
@@ -43,20 +45,12 @@ impl Workspace {
     }
 
     /// A cargo command in the workspace's root, on the shared target directory.
-    ///
-    /// CI builds each commit once, so it does not pay for incremental compilation.
     pub(crate) fn cargo(&self, subcommand: &str) -> Command {
-        let cargo = std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into());
-        let mut command = Command::new(cargo);
-        command
-            .current_dir(&self.root)
-            .args(subcommand.split(' '))
-            .env("CARGO_TARGET_DIR", &self.target_dir);
-        for (name, _) in std::env::vars_os().filter(|(name, _)| is_of_this_package(name)) {
-            command.env_remove(name);
-        }
+        let mut command = command::cargo(&self.root, &self.target_dir);
+        // xtask builds the console and PhoneKit itself, where a command needs them.
+        command.args(subcommand.split(' ')).env(install::SKIP, "1");
         if std::env::var_os("CI").is_some() && subcommand != "clean" {
-            command.arg("--locked").env("CARGO_INCREMENTAL", "0");
+            command.arg("--locked");
         }
         command
     }
@@ -126,36 +120,6 @@ impl Workspace {
     }
 }
 
-/// Whether `cargo run` set the variable to tell this program about its own package. Inherited by
-/// another cargo, such a variable makes build scripts that watch it (ring's is one) run again, and
-/// everything above them is compiled anew.
-fn is_of_this_package(name: &OsStr) -> bool {
-    let name = name.to_string_lossy();
-    name.starts_with("CARGO_PKG_")
-        || name.starts_with("CARGO_MANIFEST_")
-        || matches!(&*name, "CARGO_BIN_NAME" | "CARGO_CRATE_NAME" | "CARGO_PRIMARY_PACKAGE")
-}
-
-/// Runs a command that talks to the terminal by itself; anything but success is an error.
-pub(crate) fn run(command: &mut Command) -> Result<()> {
-    let shown = show(command);
-    let status = command.status().with_context(|| format!("cannot start `{shown}`"))?;
-    if !status.success() {
-        bail!("`{shown}` failed ({status}): its own message is above");
-    }
-    Ok(())
-}
-
-/// A command as one would type it.
-pub(crate) fn show(command: &Command) -> String {
-    let program = Path::new(command.get_program());
-    let name = program.file_name().unwrap_or(program.as_os_str()).to_string_lossy();
-    std::iter::once(name)
-        .chain(command.get_args().map(|argument| argument.to_string_lossy()))
-        .collect::<Vec<_>>()
-        .join(" ")
-}
-
 fn user_cache_dir() -> Result<PathBuf> {
     if let Some(dir) = std::env::var_os("XDG_CACHE_HOME").filter(|dir| !dir.is_empty()) {
         return Ok(PathBuf::from(dir));
@@ -164,27 +128,4 @@ fn user_cache_dir() -> Result<PathBuf> {
         "neither HOME nor XDG_CACHE_HOME is set: set CARGO_TARGET_DIR to a writable folder",
     )?;
     Ok(home.join(".cache"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_what_tells_of_this_package_is_kept_from_children() {
-        for name in ["CARGO_PKG_NAME", "CARGO_MANIFEST_DIR", "CARGO_BIN_NAME"] {
-            assert!(is_of_this_package(OsStr::new(name)), "{name}");
-        }
-        for name in ["CARGO_HOME", "CARGO_NET_RETRY", "CARGO_TERM_COLOR", "CARGO", "PATH"] {
-            assert!(!is_of_this_package(OsStr::new(name)), "{name}");
-        }
-    }
-
-    #[test]
-    fn a_command_is_shown_without_its_folder() {
-        assert_eq!(
-            show(Command::new("/opt/bin/cargo").args(["test", "--lib"])),
-            "cargo test --lib"
-        );
-    }
 }

@@ -70,6 +70,7 @@ const ROOMS: &[Room] = &[
             "yunling-store",
             "yunling-switch",
             "yunling-switch-contract",
+            "yunling-web-build",
             "yunling-workers",
         ],
         tests_import: &["yunling-fuzz", "yunling-test-ports"],
@@ -88,7 +89,13 @@ const ROOMS: &[Room] = &[
     },
     Room { name: "yunling-fuzz", imports: &[], tests_import: &[], never_links: IMPURE },
     Room { name: "yunling-test-ports", imports: &[], tests_import: &[], never_links: &[] },
-    Room { name: "xtask", imports: &[], tests_import: &[], never_links: &["tokio"] },
+    Room { name: "yunling-web-build", imports: &[], tests_import: &[], never_links: &["tokio"] },
+    Room {
+        name: "xtask",
+        imports: &["yunling-web-build"],
+        tests_import: &[],
+        never_links: &["tokio"],
+    },
 ];
 
 /// Libraries that only some crates may name in their manifests.

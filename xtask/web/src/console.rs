@@ -1,0 +1,107 @@
+//! Compiles the console to WebAssembly and bundles it for browsers.
+
+use crate::command::{self, run};
+use anyhow::Result;
+use std::fs;
+use std::path::Path;
+use std::process::{Command, Stdio};
+
+/// The console's sources, relative to the root of the clone.
+pub const SOURCES: &str = "console";
+/// Where `cargo xtask` puts the built console, relative to the root of the clone.
+pub const EMBEDDED: &str = "platform/assets/console";
+/// The linker of [`Toolchain::Debian`].
+pub const DEBIAN_LINKER: &str = "wasm-ld-16";
+/// The packages of [`Toolchain::Debian`].
+pub const DEBIAN_PACKAGES: &[&str] = &["rustc-web", "cargo-web", "rust-web-src", "lld-16"];
+
+pub(crate) const TARGET: &str = "wasm32-unknown-unknown";
+
+/// Settings for the server's build that must not reach the console's. Cargo gives every build script
+/// `CARGO_ENCODED_RUSTFLAGS`, which would override `console/.cargo/config.toml`. CI's wrapper is clippy,
+/// which optimises less.
+const NOT_INHERITED: [&str; 3] =
+    ["CARGO_BUILD_TARGET", "CARGO_ENCODED_RUSTFLAGS", "RUSTC_WORKSPACE_WRAPPER"];
+
+/// The compiler for WebAssembly.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Toolchain {
+    /// The toolchain that builds the server.
+    Current,
+    /// Debian's compiler, which builds the standard library from source.
+    Debian,
+}
+
+impl Toolchain {
+    /// The current toolchain if it has the WebAssembly target or rustup can add it, otherwise Debian's.
+    pub fn choose() -> Self {
+        if has_target() || (add_target() && has_target()) { Self::Current } else { Self::Debian }
+    }
+}
+
+/// Builds the console in `sources` into `out`. Intermediate files go to `target_dir`, and `flags`
+/// to each cargo command.
+pub fn build(
+    sources: &Path,
+    toolchain: Toolchain,
+    flags: &[&str],
+    target_dir: &Path,
+    out: &Path,
+) -> Result<()> {
+    let mut compile = match toolchain {
+        Toolchain::Current => cargo(sources, target_dir),
+        Toolchain::Debian => with_debian_compiler(&cargo(sources, target_dir), sources),
+    };
+    compile.args(["build", "--release", "--package", "yunling-console"]);
+    run(compile.args(["--target", TARGET]).args(flags))?;
+    run(cargo(sources, target_dir)
+        .args(["run", "--quiet", "--package", "yunling-console-bundle"])
+        .args(flags)
+        .arg("--")
+        .arg(target_dir.join(TARGET).join("release/yunling_console.wasm"))
+        .args([sources, out]))
+}
+
+fn cargo(sources: &Path, target_dir: &Path) -> Command {
+    let mut cargo = command::cargo(sources, target_dir);
+    for name in NOT_INHERITED {
+        cargo.env_remove(name);
+    }
+    cargo
+}
+
+fn with_debian_compiler(cargo: &Command, sources: &Path) -> Command {
+    let mut debian = Command::new("/usr/bin/cargo");
+    for (name, value) in cargo.get_envs() {
+        match value {
+            Some(value) => debian.env(name, value),
+            None => debian.env_remove(name),
+        };
+    }
+    debian
+        .current_dir(sources)
+        .args(["-Z", "build-std=std,panic_abort"])
+        .env("RUSTC", "/usr/bin/rustc")
+        .env("RUSTC_BOOTSTRAP", "1")
+        .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_LINKER", DEBIAN_LINKER);
+    debian
+}
+
+fn has_target() -> bool {
+    let asked = Command::new(std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()))
+        .args(["--print", "target-libdir", "--target", TARGET])
+        .stderr(Stdio::null())
+        .output();
+    asked.is_ok_and(|answer| {
+        let folder = String::from_utf8_lossy(&answer.stdout).trim().to_owned();
+        answer.status.success() && fs::read_dir(folder).is_ok_and(|files| files.count() > 0)
+    })
+}
+
+fn add_target() -> bool {
+    Command::new("rustup")
+        .args(["target", "add", TARGET])
+        .stdin(Stdio::null())
+        .status()
+        .is_ok_and(|status| status.success())
+}

@@ -1,0 +1,27 @@
+//! Installs npm packages from a committed lock file.
+
+use crate::command::run;
+use anyhow::{Context, Result};
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+/// A copy of the lock file that `node_modules` was installed from.
+const STAMP: &str = ".installed-from";
+
+/// Makes `folder/node_modules` match `folder/package-lock.json`.
+pub fn install(folder: &Path) -> Result<()> {
+    let file = folder.join("package-lock.json");
+    let lock =
+        fs::read_to_string(&file).with_context(|| format!("cannot read {}", file.display()))?;
+    let stamp = folder.join("node_modules").join(STAMP);
+    if fs::read_to_string(&stamp).is_ok_and(|installed| installed == lock) {
+        return Ok(());
+    }
+    // With NODE_ENV=production, npm would omit the build tools.
+    run(Command::new("npm")
+        .args(["ci", "--include=dev", "--no-audit", "--no-fund", "--loglevel=error"])
+        .current_dir(folder))?;
+    fs::create_dir_all(folder.join("node_modules"))?; // absent where the lock names no package
+    fs::write(&stamp, lock).with_context(|| format!("cannot write {}", stamp.display()))
+}

@@ -1,0 +1,73 @@
+//! The build inputs of the console and PhoneKit, and whether a build is up to date.
+
+use anyhow::{Context, Result};
+use std::fs;
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::path::{Path, PathBuf};
+
+/// The file in a build that holds the hash of its sources.
+pub const STAMP: &str = "sources";
+/// Folders that are not build inputs.
+const NOT_BUILT: &[&str] = &["target", "node_modules", "tests", "test", "dist"];
+
+/// Whether the build in `built` was made from sources with this hash.
+pub fn is_built(built: &Path, hash: &str) -> bool {
+    fs::read_to_string(built.join(STAMP)).is_ok_and(|stamp| stamp == hash)
+}
+
+/// Hashes the names and contents of the build inputs in `folder`.
+pub fn hash_of(folder: &Path) -> Result<String> {
+    let mut hasher = DefaultHasher::new();
+    for file in files(folder)? {
+        file.strip_prefix(folder).unwrap_or(&file).hash(&mut hasher);
+        fs::read(&file)?.hash(&mut hasher);
+    }
+    Ok(format!("{:016x}", hasher.finish()))
+}
+
+/// The build inputs in `folder` and its subfolders, sorted.
+pub fn files(folder: &Path) -> Result<Vec<PathBuf>> {
+    let mut found = Vec::new();
+    for entry in
+        fs::read_dir(folder).with_context(|| format!("cannot list {}", folder.display()))?
+    {
+        let path = entry?.path();
+        let name = path.file_name().unwrap_or_default().to_string_lossy();
+        if NOT_BUILT.contains(&&*name) {
+            continue;
+        }
+        if path.is_dir() {
+            found.extend(files(&path)?);
+        } else {
+            found.push(path);
+        }
+    }
+    found.sort();
+    Ok(found)
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "a panic with its line is what a test is for")]
+
+    use super::*;
+
+    #[test]
+    fn the_hash_tells_of_what_is_built_and_of_nothing_else() {
+        let folder = std::env::temp_dir().join(format!("yunling-console-{}", std::process::id()));
+        for part in ["src", "tests", "dist"] {
+            fs::create_dir_all(folder.join(part)).unwrap();
+        }
+        let changed = |file: &str, text: &str| {
+            fs::write(folder.join(file), text).unwrap();
+            hash_of(&folder).unwrap()
+        };
+        let first = changed("src/lib.rs", "one");
+        assert_eq!(changed("tests/journey.mjs", "a test"), first);
+        assert_eq!(changed("dist/PhoneKit.zip", "output"), first);
+        assert_ne!(changed("src/lib.rs", "two"), first);
+        assert_eq!(changed("src/lib.rs", "one"), first);
+        assert_ne!(changed("src/more.rs", ""), first, "an empty file has a name");
+        fs::remove_dir_all(&folder).unwrap();
+    }
+}
