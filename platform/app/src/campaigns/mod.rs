@@ -14,6 +14,7 @@ pub mod list;
 mod pacing;
 pub mod plan;
 pub mod preview_list;
+pub mod preview_message;
 #[cfg(test)]
 mod queue_tests;
 mod recur;

@@ -2,7 +2,7 @@
 
 use super::upload_list;
 use crate::auth::{Granted, SendNotices};
-use crate::requests::list_text::{ListFile, PREVIEW_REASONS, PREVIEW_ROWS, Preview};
+use crate::requests::list_text::{ListFile, Preview};
 use crate::{App, AppError};
 use yunling_domain::campaign::Entry;
 use yunling_domain::contents::Content;
@@ -20,20 +20,10 @@ pub async fn run(
 ) -> Result<Preview, AppError> {
     let (roster, contents) = upload_list::read(app, caller, id, file).await?;
     let settings = speech::Settings { yao_for_one: app.settings().speech.yao_for_one };
-    let row = |entry: &Entry| {
+    Ok(Preview::of_roster(roster, |entry: &Entry| {
         let items = contents.fill(&entry.variables).map(|spec| spec.contents).unwrap_or_default();
-        let texts = items.iter().map(|(content, lang)| written(content, *lang, &settings));
-        (entry.number.national().to_owned(), texts.collect::<Vec<String>>())
-    };
-    let reasons = roster.rejected.iter().take(PREVIEW_REASONS);
-    Ok(Preview {
-        rows: roster.entries.iter().take(PREVIEW_ROWS).map(row).collect(),
-        numbers: roster.entries.len() as u64,
-        duplicates: roster.duplicates.into(),
-        rejected: roster.rejected.len() as u64,
-        reasons: reasons.map(|row| (row.line, row.reason.clone())).collect(),
-        columns: roster.columns,
-    })
+        items.iter().map(|(content, lang)| written(content, *lang, &settings)).collect()
+    }))
 }
 
 /// The words of a value, or the name of a voice file.

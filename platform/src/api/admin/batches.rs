@@ -14,6 +14,8 @@ use yunling_domain::batch::BatchOutcome;
 
 use super::Problem;
 use super::caller::Caller;
+use super::csv_body::CsvBody;
+use super::list_preview::ListPreview;
 use super::query::{page, shown};
 use crate::api::tags::Tags;
 
@@ -226,6 +228,30 @@ impl BatchesApi {
         batch_id: Path<String>,
     ) -> Result<Json<Batch>, Problem> {
         changed(&app, &caller, batch_id.0, Change::Cancel).await
+    }
+
+    /// Read a file of numbers for a batch
+    ///
+    /// Parses a CSV, text or .xlsx file of at most 16 MiB, without storing it. Returns counts, rejected
+    /// rows and the valid numbers as `to`, for use in `createBatchVoiceNotice`. Requires the
+    /// `notices:send` scope.
+    #[oai(
+        path = "/api/v1/batch-numbers/preview",
+        method = "post",
+        operation_id = "previewBatchNumbers",
+        tag = "Tags::Batches"
+    )]
+    async fn preview_batch_numbers(
+        &self,
+        caller: Caller<SendNotices>,
+        app: Data<&App>,
+        body: CsvBody,
+    ) -> Result<Json<ListPreview>, Problem> {
+        let (file, _place) = body.read(&app, caller.0.account()).await?;
+        let (preview, to) = batches::preview_list(&app, file).await?;
+        let mut preview = ListPreview::from(preview);
+        preview.to = Some(to);
+        Ok(Json(preview))
     }
 }
 

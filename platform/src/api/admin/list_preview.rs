@@ -1,4 +1,4 @@
-//! The preview of a campaign's list or a do-not-call file.
+//! The preview of a campaign's list, a batch's list or a do-not-call file.
 
 use poem_openapi::Object;
 use yunling_app::requests::list_text::Preview;
@@ -18,6 +18,9 @@ pub(super) struct ListPreview {
     rejected: u64,
     /// The first 100 of them.
     reasons: Vec<RejectedLine>,
+    /// For a batch only: all valid numbers, separated by commas, to send as its `to`.
+    #[oai(skip_serializing_if_is_none)]
+    pub(super) to: Option<String>,
 }
 
 /// A column of a file.
@@ -59,6 +62,7 @@ impl From<Preview> for ListPreview {
             numbers,
             duplicates,
             rejected,
+            to: None,
             reasons: reasons
                 .into_iter()
                 .map(|(line, reason)| RejectedLine { line, reason })

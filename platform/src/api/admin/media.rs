@@ -122,7 +122,7 @@ enum UploadAnswer {
 }
 
 #[derive(ApiResponse)]
-enum SoundAnswer {
+pub(super) enum SoundAnswer {
     /// A WAV file: 8 kHz, 16 bits, mono.
     #[oai(status = 200, content_type = "audio/wav")]
     Sound(Binary<Vec<u8>>),

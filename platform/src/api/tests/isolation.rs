@@ -15,7 +15,9 @@ use super::{ctc, ctc_recordings};
 use crate::api::spec;
 
 /// Operations of the admin API that need the scope `notices:send`.
-const SENDING: [&str; 16] = [
+const SENDING: [&str; 18] = [
+    "previewBatchNumbers",
+    "previewCampaignMessage",
     "pauseBatch",
     "resumeBatch",
     "cancelBatch",
@@ -39,7 +41,8 @@ const WITH_A_SECRET: [&str; 4] =
     ["changeMyPassword", "beginSecondFactor", "confirmSecondFactor", "removeSecondFactor"];
 
 /// Operations that need the scope `calls:dial`.
-const DIALLING: [&str; 6] = [
+const DIALLING: [&str; 7] = [
+    "hangUpConversation",
     "performAgentAction",
     "createQueueCall",
     "cancelQueueCall",

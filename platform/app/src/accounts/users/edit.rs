@@ -168,9 +168,13 @@ impl NewPassword {
     /// Hashes it.
     ///
     /// # Errors
-    /// `BAD_PARAMETER` for that field of the request where it is too short or too long.
+    /// `BAD_PARAMETER` for that field of the request where it is too short, too long or guessable.
     pub(super) async fn of(app: &App, password: Plain, field: &str) -> Result<Self, AppError> {
         if let Some(problem) = crate::config::documents::unfit_password(&password) {
+            return Err(crate::requests::fields::bad(field, problem));
+        }
+        if super::guessable::is_guessable(password.expose()) {
+            let problem = "too easy to guess: avoid sequences, repetitions and common words";
             return Err(crate::requests::fields::bad(field, problem));
         }
         let fingerprint = app.keyring().fingerprint(&password);

@@ -7,6 +7,7 @@ mod change_password;
 mod document;
 mod edit;
 mod forgotten;
+mod guessable;
 mod invite;
 mod link;
 mod list;

@@ -1,5 +1,6 @@
 //! What an import would do with a file.
 
+use yunling_domain::campaign::{Entry, Roster};
 use yunling_domain::csv::Column;
 
 /// How many accepted rows a preview shows.
@@ -22,4 +23,20 @@ pub struct Preview {
     pub rejected: u64,
     /// The first of them: line and reason.
     pub reasons: Vec<(u32, String)>,
+}
+
+impl Preview {
+    /// `texts` gives what is shown beside a number.
+    pub(crate) fn of_roster(roster: Roster, texts: impl Fn(&Entry) -> Vec<String>) -> Self {
+        let row = |entry: &Entry| (entry.number.national().to_owned(), texts(entry));
+        let reasons = roster.rejected.iter().take(PREVIEW_REASONS);
+        Self {
+            rows: roster.entries.iter().take(PREVIEW_ROWS).map(row).collect(),
+            numbers: roster.entries.len() as u64,
+            duplicates: roster.duplicates.into(),
+            rejected: roster.rejected.len() as u64,
+            reasons: reasons.map(|row| (row.line, row.reason.clone())).collect(),
+            columns: roster.columns,
+        }
+    }
 }

@@ -4,16 +4,17 @@
 mod definition;
 mod view;
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use poem::web::Data;
 use poem_openapi::param::{Path, Query};
-use poem_openapi::payload::Json;
-use poem_openapi::{ApiResponse, OpenApi};
+use poem_openapi::payload::{Binary, Json};
+use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::auth::{ReadCalls, SendNotices};
 use yunling_app::campaigns::change::{self, Change};
 use yunling_app::campaigns::{
-    create, get, list, plan, preview_list, redefine, report, upload_list,
+    create, get, list, plan, preview_list, preview_message, redefine, report, upload_list,
 };
 use yunling_app::{App, AppError};
 use yunling_domain::RequestId;
@@ -27,10 +28,12 @@ use self::view::{
     CampaignSummary, UploadedList,
 };
 use super::Problem;
+use super::body::JsonBody;
 use super::caller::Caller;
 use super::csv_body::CsvBody;
 use super::csv_file::CsvFile;
 use super::list_preview::ListPreview;
+use super::media::SoundAnswer;
 use super::once::{OnceAnswer, keyed};
 use super::query::page;
 use super::spelling::SpellChecked;
@@ -45,6 +48,14 @@ enum CreatedAnswer {
     /// The campaign was created as a draft without numbers.
     #[oai(status = 201)]
     Created(Json<Campaign>),
+}
+
+/// Sample values for a campaign's message.
+#[derive(Debug, Object)]
+struct CampaignSample {
+    /// A value for each `{name}` in the contents.
+    #[oai(default)]
+    variables: BTreeMap<String, String>,
 }
 
 /// The operations.
@@ -231,6 +242,30 @@ impl CampaignsApi {
         let id = RequestId::new(campaign_id.0);
         let (file, _place) = body.read(&app, caller.0.account()).await?;
         Ok(Json(preview_list::run(&app, &caller.0, &id, file).await?.into()))
+    }
+
+    /// Play a campaign's message
+    ///
+    /// Returns a WAV file of one play of the message, with sample values in place of the contact list's
+    /// columns. It is cut off after five minutes. No call is placed. Requires the `notices:send` scope.
+    #[oai(
+        path = "/api/v1/campaigns/:campaignId/preview.wav",
+        method = "post",
+        operation_id = "previewCampaignMessage",
+        tag = "Tags::Campaigns"
+    )]
+    async fn preview_campaign_message(
+        &self,
+        caller: Caller<SendNotices>,
+        app: Data<&App>,
+        /// The campaign ID.
+        #[oai(name = "campaignId")]
+        campaign_id: Path<String>,
+        body: JsonBody<CampaignSample>,
+    ) -> Result<SoundAnswer, Problem> {
+        let id = RequestId::new(campaign_id.0);
+        let sound = preview_message::run(&app, &caller.0, &id, &body.0.variables).await?;
+        Ok(SoundAnswer::Sound(Binary(sound)))
     }
 
     /// List a campaign's numbers

@@ -13,9 +13,10 @@ use poem_openapi::payload::{EventStream, Json};
 use poem_openapi::types::ToJSON as _;
 use poem_openapi::{ApiResponse, OpenApi};
 use yunling_app::App;
-use yunling_app::auth::ReadCalls;
-use yunling_app::conversations::timeline;
+use yunling_app::auth::{Dial, ReadCalls};
 use yunling_app::conversations::timeline::Entry;
+use yunling_app::conversations::{hang_up, timeline};
+use yunling_domain::ConversationId;
 
 use self::live::{LiveConversation, LiveConversations};
 use self::view::{ConversationTimeline, TimelineEvent};
@@ -33,6 +34,13 @@ enum Followed {
     /// whose `detail` has a `reason`: `ended`, `token_expired` or `credential_revoked`.
     #[oai(status = 200)]
     Stream(EventStream<BoxStream<'static, TimelineEvent>>),
+}
+
+#[derive(ApiResponse)]
+enum HungUp {
+    /// The conversation is ending or has ended.
+    #[oai(status = 204)]
+    NoContent,
 }
 
 /// The operations.
@@ -85,6 +93,29 @@ impl TimelinesApi {
         let live = timeline::live(&app, &caller.0, limit).await?;
         let conversations = live.into_iter().map(LiveConversation::from).collect();
         Ok(Json(LiveConversations { conversations }))
+    }
+
+    /// Hang up a conversation
+    ///
+    /// Ends all legs of a live conversation of any type. The response does not wait for the phones.
+    /// Repeating the request has no effect. Fails with `conflict` if no leg has been dialled yet.
+    /// Requires the `calls:dial` and `calls:read` scopes.
+    #[oai(
+        path = "/api/v1/conversations/:conversationId/hang-up",
+        method = "post",
+        operation_id = "hangUpConversation",
+        tag = "Tags::CallRecords"
+    )]
+    async fn hang_up_conversation(
+        &self,
+        caller: Caller<Dial>,
+        app: Data<&App>,
+        /// The conversation ID.
+        #[oai(name = "conversationId")]
+        conversation_id: Path<String>,
+    ) -> Result<HungUp, Problem> {
+        hang_up(&app, &caller.0, &ConversationId::new(conversation_id.0)).await?;
+        Ok(HungUp::NoContent)
     }
 
     /// Stream a conversation's timeline

@@ -1,0 +1,37 @@
+//! Reads a file of numbers for a batch, in the formats of a campaign's list.
+
+use crate::requests::list_text::{ListFile, Preview};
+use crate::{App, AppError, background};
+use yunling_domain::campaign::{CampaignContents, Entry, read_roster};
+use yunling_domain::csv::ColumnRole;
+use yunling_domain::error_code::{BAD_PARAMETER, INTERNAL};
+
+/// The file's preview, and its valid numbers as a batch's `to`. Nothing is stored.
+///
+/// # Errors
+/// `BAD_PARAMETER` for a file without a column of numbers, or with more rows than a batch takes.
+pub async fn preview_list(app: &App, file: ListFile) -> Result<(Preview, String), AppError> {
+    let limit = usize::try_from(app.settings().calls.batch_max_numbers).unwrap_or(usize::MAX);
+    let reading = background::run(move || {
+        let no_message = CampaignContents {
+            contents: Vec::new(),
+            times: 1,
+            finish_key: None,
+            repeat_key: None,
+            finish_voice: None,
+        };
+        let mut roster = read_roster(&file.text()?, &no_message, |_| true, limit)
+            .map_err(|error| AppError::field(BAD_PARAMETER, "body", error.to_string()))?;
+        // A batch has no values per number.
+        for column in roster.columns.iter_mut().filter(|one| one.role != ColumnRole::Number) {
+            column.role = ColumnRole::Ignored;
+        }
+        let numbers: Vec<&str> = roster.entries.iter().map(|one| one.number.national()).collect();
+        let to = numbers.join(",");
+        Ok((Preview::of_roster(roster, |_: &Entry| Vec::new()), to))
+    });
+    reading.await.unwrap_or_else(|error| {
+        tracing::error!(%error, "reading a batch's list failed");
+        Err(AppError::new(INTERNAL))
+    })
+}

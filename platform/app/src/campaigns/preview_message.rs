@@ -1,0 +1,49 @@
+//! A campaign's message as a callee would hear it.
+
+use crate::auth::{Granted, SendNotices};
+use crate::media::render::{Piece, render};
+use crate::{App, AppError};
+use yunling_assets::preview_wav;
+use yunling_domain::RequestId;
+use yunling_domain::campaign::Variables;
+use yunling_domain::error_code::{BAD_PARAMETER, UNKNOWN_APPLICATION};
+
+/// G.711 has one byte per sample, at 8 kHz.
+const BYTES_PER_MS: usize = 8;
+const MAX_BYTES: usize = 5 * 60 * 1_000 * BYTES_PER_MS;
+const ALAW_SILENCE: u8 = 0xd5;
+
+/// A WAV file of one play, cut off after five minutes. `variables` stand for a row of the list.
+///
+/// # Errors
+/// `NOT_FOUND`, for another account's campaign too; `BAD_PARAMETER` for a value that is missing or
+/// cannot be spoken; `UNKNOWN_MEDIA`.
+pub async fn run(
+    app: &App,
+    caller: &Granted<SendNotices>,
+    id: &RequestId,
+    variables: &Variables,
+) -> Result<Vec<u8>, AppError> {
+    let view = super::get::view(app, caller, id).await?;
+    let application = app
+        .directory()
+        .application(caller.account(), &view.progress.campaign.application)
+        .cloned()
+        .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
+    let spec = view
+        .contents
+        .fill(variables)
+        .map_err(|error| AppError::field(BAD_PARAMETER, "variables", error.to_string()))?;
+    let mut alaw = Vec::new();
+    for piece in render(app, &application, &spec).await?.contents {
+        match piece {
+            Piece::Audio(audio) => alaw.extend_from_slice(&audio.alaw),
+            Piece::Silence { ms } => {
+                alaw.resize(alaw.len() + ms as usize * BYTES_PER_MS, ALAW_SILENCE);
+            }
+            Piece::Mark(_) => {}
+        }
+        alaw.truncate(MAX_BYTES);
+    }
+    Ok(preview_wav(&alaw))
+}

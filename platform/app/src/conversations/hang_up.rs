@@ -1,0 +1,62 @@
+//! Hangs up a live conversation of any type, on whichever node it runs.
+
+use super::timeline::read_story;
+use crate::auth::{Dial, Granted, Scope};
+use crate::ports::Command;
+use crate::{App, AppError};
+use yunling_domain::ConversationId;
+use yunling_domain::error_code::{CONFLICT, NOT_FOUND, SCOPE_MISSING};
+use yunling_store::audit::{self, AuditEntry};
+use yunling_store::{Lane, attempts};
+
+/// Ends every leg, without waiting for the phones. A conversation that has ended is no error.
+///
+/// # Errors
+/// `SCOPE_MISSING` without `calls:read`; `NOT_FOUND`, for another account's too; `CONFLICT` while
+/// nobody has been dialled.
+pub async fn hang_up(
+    app: &App,
+    caller: &Granted<Dial>,
+    conversation: &ConversationId,
+) -> Result<(), AppError> {
+    // Agents may dial, but must not end their colleagues' calls.
+    if !caller.scopes().include(Scope::ReadCalls) {
+        let detail = "hanging up a call requires the scope calls:read";
+        return Err(AppError::new(SCOPE_MISSING).with_detail(detail));
+    }
+    let account = caller.account();
+    let rows = attempts::of_live_conversation(app.store().reader(), account, conversation).await?;
+    let Some(first) = rows.first() else {
+        let detail = format!("the account has no conversation {conversation}");
+        let ended = read_story(app, account, conversation).await?;
+        return ended.map(drop).ok_or_else(|| AppError::new(NOT_FOUND).with_detail(detail));
+    };
+    if rows.iter().all(|row| row.invited_at.is_none()) {
+        return Err(AppError::new(CONFLICT).with_detail("the call has not been dialled yet"));
+    }
+    let entry = AuditEntry {
+        at: app.clock().now(),
+        account: account.clone(),
+        who: caller.who().to_owned(),
+        action: "conversation.hang_up".to_owned(),
+        object: format!("conversation/{conversation}"),
+        detail: serde_json::json!({}),
+    };
+    let (request, id) = (first.queued.request_id.clone(), conversation.clone());
+    // The mark reaches a conversation on another node, which looks for it every second.
+    app.store()
+        .writer()
+        .write(Lane::Live, move |tx| {
+            Box::pin(async move {
+                if attempts::mark_to_end(tx, &entry.account, &request, &id, entry.at).await? {
+                    audit::append(tx, &entry).await?;
+                }
+                Ok(())
+            })
+        })
+        .await?;
+    if let Some(here) = app.conversations() {
+        let _ = here.send(account, conversation, Command::Cancel).await;
+    }
+    Ok(())
+}
