@@ -43,11 +43,11 @@ pub(crate) fn find(app: &App) -> Vec<String> {
     found
 }
 
-fn host_of(url: &str) -> String {
+pub(crate) fn host_of(url: &str) -> String {
     Url::parse(url).ok().and_then(|url| url.host_str().map(str::to_owned)).unwrap_or_default()
 }
 
-fn is_placeholder(host: &str) -> bool {
+pub(crate) fn is_placeholder(host: &str) -> bool {
     let dotted = format!(".{host}");
     let domains = [".example", ".example.com", ".example.net", ".example.org"];
     domains.into_iter().any(|domain| dotted.ends_with(domain))

@@ -11,7 +11,9 @@ use tokio::sync::Notify;
 use yunling_app::App;
 use yunling_store::StoreError;
 
-pub use delivery::{Asker, Deliveries, DeliverySettings, callback_refusal};
+pub use delivery::{
+    Asker, Deliveries, DeliverySettings, blocked_address, callback_refusal, send_test_event,
+};
 
 use delivery::FarWakes;
 use jobs::{JobContext, Jobs};

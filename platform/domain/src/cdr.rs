@@ -8,6 +8,7 @@ use chrono_tz::Tz;
 use serde::Serialize;
 
 use crate::Micros;
+use crate::call_outcome::CallOutcome;
 use crate::callback::duration_s;
 
 /// What is known of a conversation that is over.
@@ -121,6 +122,9 @@ pub struct CdrObject {
     pub reason: String,
     /// The confirming key.
     pub input_key: String,
+    /// Known for stored records. Not part of the published object.
+    #[serde(skip)]
+    pub outcome: Option<CallOutcome>,
 }
 
 /// One leg of it.
@@ -183,6 +187,7 @@ impl CdrObject {
             result: facts.result.to_string(),
             reason: text_of(facts.reason),
             input_key: facts.input_key.unwrap_or_default().to_owned(),
+            outcome: None,
         }
     }
 

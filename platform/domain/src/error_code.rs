@@ -523,6 +523,11 @@ error_codes! {
         "Too many unfinished exports or export schedules"
         "待其中一些完成后再导出，或取消不需要的"
         "Wait for exports to finish, or cancel those you no longer need";
+    21011 TOO_MANY_TEST_EVENTS "too_many_test_events" -5 429 Client
+        "上一个测试事件仍在发送"
+        "Another test event is still being sent"
+        "待其完成后重试"
+        "Wait for it to finish, then try again";
 
     // 22xxx: refused by a conversation's state
     22001 NOT_BRIDGED "not_bridged" -5 409 Client

@@ -8,6 +8,7 @@ pub mod admission;
 pub mod batch;
 pub mod calendar;
 pub mod call_cause;
+pub mod call_outcome;
 pub mod callback;
 pub mod campaign;
 pub mod cdr;

@@ -70,6 +70,16 @@ impl Micros {
         crate::campaign::midnight(zone, self.local(zone).date_naive())
     }
 
+    /// The start of a day in the zone.
+    pub fn of_date(date: chrono::NaiveDate, zone: Tz) -> Self {
+        crate::campaign::midnight(zone, date)
+    }
+
+    /// The date in the zone.
+    pub fn date(self, zone: Tz) -> chrono::NaiveDate {
+        self.local(zone).date_naive()
+    }
+
     pub(crate) fn local(self, zone: Tz) -> DateTime<Tz> {
         let second = self.second().clamp(*PRINTABLE_S.start(), *PRINTABLE_S.end());
         let utc = DateTime::<Utc>::from_timestamp(second, self.micros_of_second() * 1_000)

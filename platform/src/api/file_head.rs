@@ -43,7 +43,15 @@ impl FileHead<'_> {
             let range = format!("bytes {first}-{last}/{}", self.whole);
             headers.insert(CONTENT_RANGE, HeaderValue::try_from(range).expect("digits are ASCII"));
         }
-        let disposition = format!("{}; filename=\"{}\"", self.disposition, self.name);
+        let ascii: String = self.name.chars().filter(char::is_ascii).collect();
+        let mut disposition =
+            format!("{}; filename=\"{}\"", self.disposition, ascii.trim_start_matches('_'));
+        if ascii != self.name {
+            // RFC 6266 §4.3
+            let encoded: String =
+                url::form_urlencoded::byte_serialize(self.name.as_bytes()).collect();
+            disposition.push_str(&format!("; filename*=UTF-8''{}", encoded.replace('+', "%20")));
+        }
         if let Ok(disposition) = HeaderValue::try_from(disposition) {
             headers.insert(CONTENT_DISPOSITION, disposition);
         }

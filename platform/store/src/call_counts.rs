@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use sea_orm::{
     ActiveValue::{NotSet, Set},
-    ConnectionTrait, EntityTrait, FromQueryResult,
+    ConnectionTrait, EntityTrait, TryGetable, Value,
 };
 use yunling_domain::{AccountId, Micros};
 
@@ -33,12 +33,35 @@ pub struct CallCount {
     pub talk_s: u64,
 }
 
-#[derive(FromQueryResult)]
-struct Counted {
-    at: i64,
-    calls: i64,
-    answered: i64,
-    talk_s: i64,
+/// Sums over some calls.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct Usage {
+    /// Call records.
+    pub calls: i64,
+    /// Answered calls.
+    pub answered: i64,
+    /// Talk time, in seconds.
+    pub talk_s: i64,
+    /// Talk time with each leg rounded up to whole minutes.
+    pub billable_min: i64,
+}
+
+impl std::ops::AddAssign for Usage {
+    fn add_assign(&mut self, other: Self) {
+        self.calls += other.calls;
+        self.answered += other.answered;
+        self.talk_s += other.talk_s;
+        self.billable_min += other.billable_min;
+    }
+}
+
+/// Which of an account's calls are summed.
+#[derive(Debug, Clone, Copy)]
+pub struct UsageFilter<'a> {
+    /// The quarters that begin in this range.
+    pub range: TimeRange,
+    /// Only this application's.
+    pub application: Option<&'a str>,
 }
 
 /// Counts records that are being written.
@@ -47,26 +70,37 @@ pub(crate) async fn note(
     account: &AccountId,
     records: &[Cdr],
 ) -> Result<(), StoreError> {
-    let mut quarters: BTreeMap<i64, (i64, i64, i64)> = BTreeMap::new();
-    // A contact-centre call counts once, however many phones it rang.
-    let is_counted = |record: &&Cdr| record.role.as_deref().is_none_or(|role| role == "customer");
-    for record in records.iter().filter(is_counted) {
-        let at = record.started_at.0;
-        let (calls, answered, talk_s) = quarters.entry(at - at.rem_euclid(QUARTER_US)).or_default();
-        *calls += 1;
-        *answered += i64::from(record.result == 0);
-        *talk_s += i64::from(record.duration_s);
+    let mut quarters: BTreeMap<(i64, &str, &str), Usage> = BTreeMap::new();
+    for record in records {
+        // A contact-centre call counts once, however many phones it rang. An agent's leg over a trunk
+        // is still billable.
+        let is_counted = record.role.as_deref().is_none_or(|role| role == "customer");
+        if !is_counted && record.trunk.is_none() {
+            continue;
+        }
+        let at = record.started_at.0 - record.started_at.0.rem_euclid(QUARTER_US);
+        let usage =
+            quarters.entry((at, record.application.as_str(), record.kind.as_str())).or_default();
+        usage.billable_min += i64::from(record.duration_s.div_ceil(60));
+        if is_counted {
+            usage.calls += 1;
+            usage.answered += i64::from(record.result == 0);
+            usage.talk_s += i64::from(record.duration_s);
+        }
     }
     if quarters.is_empty() {
         return Ok(());
     }
-    let rows = quarters.into_iter().map(|(at, (calls, answered, talk_s))| ActiveModel {
+    let rows = quarters.into_iter().map(|((at, application, kind), usage)| ActiveModel {
         id: NotSet,
         account: Set(account.to_string()),
         at: Set(at),
-        calls: Set(calls),
-        answered: Set(answered),
-        talk_s: Set(talk_s),
+        application: Set(application.to_owned()),
+        kind: Set(kind.to_owned()),
+        calls: Set(usage.calls),
+        answered: Set(usage.answered),
+        talk_s: Set(usage.talk_s),
+        billable_min: Set(usage.billable_min),
     });
     Entity::insert_many(rows).exec_without_returning(tx).await?;
     Ok(())
@@ -81,26 +115,87 @@ pub async fn list(
     account: &AccountId,
     range: TimeRange,
 ) -> Result<Vec<CallCount>, StoreError> {
-    // In one statement: a row that is added up meanwhile is in one of the two.
-    let sql = "SELECT at, CAST(SUM(calls) AS BIGINT) AS calls, \
-               CAST(SUM(answered) AS BIGINT) AS answered, CAST(SUM(talk_s) AS BIGINT) AS talk_s \
-               FROM (SELECT at, calls, answered, talk_s FROM call_count \
-                     WHERE account = ? AND at >= ? AND at < ? \
-                     UNION ALL SELECT at, calls, answered, talk_s FROM call_tally \
-                     WHERE account = ? AND at >= ? AND at < ?) AS counted \
-               GROUP BY at ORDER BY at";
-    let (from, to) = (range.from.map_or(i64::MIN, |at| at.0), range.to.map_or(i64::MAX, |at| at.0));
-    let one = || [account.as_str().into(), from.into(), to.into()];
-    let values = one().into_iter().chain(one()).collect();
-    let statement = backend::statement(connection.get_database_backend(), sql, values);
-    let rows = Counted::find_by_statement(statement).all(connection).await?;
-    let count = |row: Counted| CallCount {
-        at: Micros(row.at),
-        calls: row.calls.unsigned_abs(),
-        answered: row.answered.unsigned_abs(),
-        talk_s: row.talk_s.unsigned_abs(),
+    let quarters =
+        by_quarter(connection, account, UsageFilter { range, application: None }).await?;
+    let count = |(at, usage): (Micros, Usage)| CallCount {
+        at,
+        calls: usage.calls.unsigned_abs(),
+        answered: usage.answered.unsigned_abs(),
+        talk_s: usage.talk_s.unsigned_abs(),
     };
-    Ok(rows.into_iter().map(count).collect())
+    Ok(quarters.into_iter().map(count).collect())
+}
+
+/// Usage by quarter of an hour, oldest first.
+///
+/// # Errors
+/// Those of a read.
+pub async fn by_quarter(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    filter: UsageFilter<'_>,
+) -> Result<Vec<(Micros, Usage)>, StoreError> {
+    let rows: Vec<(i64, Usage)> = sums(connection, account, filter, "at").await?;
+    Ok(rows.into_iter().map(|(at, usage)| (Micros(at), usage)).collect())
+}
+
+/// Usage by application ID, which is empty if unknown.
+///
+/// # Errors
+/// Those of a read.
+pub async fn by_application(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    filter: UsageFilter<'_>,
+) -> Result<Vec<(String, Usage)>, StoreError> {
+    sums(connection, account, filter, "application").await
+}
+
+/// Usage by call type, which is empty if unknown.
+///
+/// # Errors
+/// Those of a read.
+pub async fn by_kind(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    filter: UsageFilter<'_>,
+) -> Result<Vec<(String, Usage)>, StoreError> {
+    sums(connection, account, filter, "kind").await
+}
+
+/// One statement reads both tables, so a row that is added up meanwhile counts once.
+async fn sums<K: TryGetable>(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    filter: UsageFilter<'_>,
+    key: &str,
+) -> Result<Vec<(K, Usage)>, StoreError> {
+    let from = filter.range.from.map_or(i64::MIN, |at| at.0);
+    let to = filter.range.to.map_or(i64::MAX, |at| at.0);
+    let mut values: Vec<Value> = vec![account.as_str().into(), from.into(), to.into()];
+    values.extend(filter.application.map(Value::from));
+    values.extend_from_within(..);
+    let only = if filter.application.is_some() { " AND application = ?" } else { "" };
+    let rows = |table: &str| {
+        format!(
+            "SELECT {key}, calls, answered, talk_s, billable_min FROM {table} \
+             WHERE account = ? AND at >= ? AND at < ?{only}"
+        )
+    };
+    let sql = format!(
+        "SELECT {key}, CAST(SUM(calls) AS BIGINT), CAST(SUM(answered) AS BIGINT), \
+         CAST(SUM(talk_s) AS BIGINT), CAST(SUM(billable_min) AS BIGINT) \
+         FROM ({} UNION ALL {}) AS counted GROUP BY {key} ORDER BY {key}",
+        rows("call_count"),
+        rows("call_tally"),
+    );
+    let rows: Vec<(K, i64, i64, i64, i64)> = backend::query(connection, &sql, values).await?;
+    Ok(rows
+        .into_iter()
+        .map(|(key, calls, answered, talk_s, billable_min)| {
+            (key, Usage { calls, answered, talk_s, billable_min })
+        })
+        .collect())
 }
 
 /// What the platform needs across tenants.
@@ -110,15 +205,19 @@ pub mod platform_side {
     use sea_orm::{ConnectionTrait, FromQueryResult};
     use yunling_domain::Micros;
 
+    use super::Usage;
     use crate::{StoreError, backend};
 
     #[derive(FromQueryResult)]
     struct Taken {
         account: String,
         at: i64,
+        application: String,
+        kind: String,
         calls: i64,
         answered: i64,
         talk_s: i64,
+        billable_min: i64,
     }
 
     /// Adds at most `limit` rows up. Gives how many.
@@ -130,27 +229,39 @@ pub mod platform_side {
         // Of several nodes that add up at the same time each takes rows of its own.
         let some = backend::among(database, "id", "SELECT id FROM call_tally LIMIT ?");
         let sql = format!(
-            "DELETE FROM call_tally WHERE {some} RETURNING account, at, calls, answered, talk_s"
+            "DELETE FROM call_tally WHERE {some} \
+             RETURNING account, at, application, kind, calls, answered, talk_s, billable_min"
         );
         let statement = backend::statement(database, &sql, vec![i64::from(limit).into()]);
         let taken = Taken::find_by_statement(statement).all(tx).await?;
         let count = taken.len() as u64;
         // By key: two nodes that add up the same quarters must not wait for one another in a ring.
-        let mut sums: BTreeMap<(String, i64), (i64, i64, i64)> = BTreeMap::new();
-        for row in taken {
-            let (calls, answered, talk_s) = sums.entry((row.account, row.at)).or_default();
-            *calls += row.calls;
-            *answered += row.answered;
-            *talk_s += row.talk_s;
+        let mut sums: BTreeMap<(String, i64, String, String), Usage> = BTreeMap::new();
+        for Taken { account, at, application, kind, calls, answered, talk_s, billable_min } in taken
+        {
+            *sums.entry((account, at, application, kind)).or_default() +=
+                Usage { calls, answered, talk_s, billable_min };
         }
-        for ((account, at), (calls, answered, talk_s)) in sums {
-            let sql = "INSERT INTO call_count (account, at, calls, answered, talk_s) \
-                       VALUES (?, ?, ?, ?, ?) ON CONFLICT (account, at) DO UPDATE SET \
+        for ((account, at, application, kind), sum) in sums {
+            let sql = "INSERT INTO call_count \
+                       (account, at, application, kind, calls, answered, talk_s, billable_min) \
+                       VALUES (?, ?, ?, ?, ?, ?, ?, ?) \
+                       ON CONFLICT (account, at, application, kind) DO UPDATE SET \
                        calls = call_count.calls + excluded.calls, \
                        answered = call_count.answered + excluded.answered, \
-                       talk_s = call_count.talk_s + excluded.talk_s";
-            let values =
-                vec![account.into(), at.into(), calls.into(), answered.into(), talk_s.into()];
+                       talk_s = call_count.talk_s + excluded.talk_s, \
+                       billable_min = call_count.billable_min + excluded.billable_min";
+            let Usage { calls, answered, talk_s, billable_min } = sum;
+            let values = backend::values![
+                account,
+                at,
+                application,
+                kind,
+                calls,
+                answered,
+                talk_s,
+                billable_min
+            ];
             tx.execute_raw(backend::statement(database, sql, values)).await?;
         }
         Ok(count)

@@ -7,7 +7,7 @@ use sea_orm::{
     sea_query::Expr,
 };
 use serde_json::Value;
-use yunling_domain::{AccountId, ApplicationId, Micros};
+use yunling_domain::{AccountId, ApplicationId, Lang, Micros};
 
 use crate::{
     Cursor, Page, PageRequest, StoreError, backend,
@@ -51,6 +51,14 @@ words! {
         Workbook "xlsx"
         /// A workbook whose times are date cells.
         DatedWorkbook "xlsx_dates"
+        /// A table in Chinese.
+        CsvZh "csv_zh"
+        /// A table in English.
+        CsvEn "csv_en"
+        /// A workbook in Chinese, with date cells.
+        WorkbookZh "xlsx_zh"
+        /// A workbook in English, with date cells.
+        WorkbookEn "xlsx_en"
         /// No file: callbacks of up to 500 records each.
         Push "push"
     }
@@ -72,13 +80,54 @@ words! {
 }
 
 impl ExportFormat {
-    /// The name in the API and in callbacks, where date cells are an option of `xlsx`.
-    pub const fn public_name(self) -> &'static str {
+    /// The format without its options.
+    pub const fn plain(self) -> PlainFormat {
         match self {
-            Self::DatedWorkbook => Self::Workbook.as_str(),
-            Self::Csv | Self::Lines | Self::Workbook | Self::Push => self.as_str(),
+            Self::Csv | Self::CsvZh | Self::CsvEn => PlainFormat::Csv,
+            Self::Lines => PlainFormat::Lines,
+            Self::Workbook | Self::DatedWorkbook | Self::WorkbookZh | Self::WorkbookEn => {
+                PlainFormat::Workbook
+            }
+            Self::Push => PlainFormat::Push,
         }
     }
+
+    /// The language of a localised table.
+    pub const fn language(self) -> Option<Lang> {
+        match self {
+            Self::CsvZh | Self::WorkbookZh => Some(Lang::Zh),
+            Self::CsvEn | Self::WorkbookEn => Some(Lang::En),
+            Self::Csv | Self::Lines | Self::Workbook | Self::DatedWorkbook | Self::Push => None,
+        }
+    }
+
+    /// Whether times are date cells.
+    pub const fn has_date_cells(self) -> bool {
+        matches!(self, Self::DatedWorkbook | Self::WorkbookZh | Self::WorkbookEn)
+    }
+
+    /// The name in the API and in callbacks.
+    pub const fn public_name(self) -> &'static str {
+        match self.plain() {
+            PlainFormat::Csv => Self::Csv.as_str(),
+            PlainFormat::Lines => Self::Lines.as_str(),
+            PlainFormat::Workbook => Self::Workbook.as_str(),
+            PlainFormat::Push => Self::Push.as_str(),
+        }
+    }
+}
+
+/// An [`ExportFormat`] without its options.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum PlainFormat {
+    /// CSV.
+    Csv,
+    /// JSON Lines.
+    Lines,
+    /// XLSX.
+    Workbook,
+    /// Callbacks.
+    Push,
 }
 
 /// An export as it is ordered.

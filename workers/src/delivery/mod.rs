@@ -10,6 +10,7 @@ mod deliverer;
 mod guard;
 pub(crate) mod hold_back;
 mod lanes;
+mod probe;
 mod record;
 mod resolver;
 mod retry_after;
@@ -35,6 +36,7 @@ use wakes::Wakes;
 
 pub use ask::Asker;
 pub use guard::callback_refusal;
+pub use probe::{blocked_address, send_test_event};
 pub(crate) use wakes::{FarWake, FarWakes};
 
 /// How deliveries are made.

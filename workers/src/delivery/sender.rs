@@ -89,17 +89,21 @@ impl Sender {
         secrets: Option<&[WebhookSecret]>,
         now: Micros,
     ) -> Report {
+        let caused = &delivery.caused;
+        self.send_to(&caused.url, (&caused.id, &caused.body), secrets, now).await
+    }
+
+    /// The same for a message that is given as ID and body.
+    pub(super) async fn send_to(
+        &self,
+        url: &str,
+        message: (&str, &str),
+        secrets: Option<&[WebhookSecret]>,
+        now: Micros,
+    ) -> Report {
         let began = Instant::now();
-        let sent = match self.target(&delivery.caused.url, secrets) {
-            Ok(url) => {
-                self.post(
-                    url,
-                    (&delivery.caused.id, &delivery.caused.body),
-                    secrets.unwrap_or_default(),
-                    now,
-                )
-                .await
-            }
+        let sent = match self.target(url, secrets) {
+            Ok(url) => self.post(url, message, secrets.unwrap_or_default(), now).await,
             Err(refusal) => Err(refusal),
         };
         let latency_ms = u32::try_from(began.elapsed().as_millis()).unwrap_or(u32::MAX);

@@ -55,6 +55,7 @@ pub fn present() -> CdrConditions {
         to: some("to"),
         trunk: some("trunk"),
         until: time::of_field(&asked("until")),
+        ..Default::default()
     }
 }
 

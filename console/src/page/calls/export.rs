@@ -72,6 +72,7 @@ fn order(
                 format: CdrExportFormat::ALL.iter().copied().find(|one| one.as_str() == chosen),
                 notify_application,
                 zone: values.some("zone"),
+                ..Default::default()
             };
             work.run(create_cdr_export_schedule(&order).send(), |_| {
                 address::go("/exports?tab=scheduled");
@@ -79,7 +80,13 @@ fn order(
         } else {
             let format = CdrFileFormat::ALL.iter().copied().find(|one| one.as_str() == chosen);
             let conditions = Some(conditions::present());
-            let order = CdrExportOrder { conditions, date_cells, format, notify_application };
+            let order = CdrExportOrder {
+                conditions,
+                date_cells,
+                format,
+                notify_application,
+                ..Default::default()
+            };
             work.run(create_cdr_export(&order).send(), move |export| exporting.set(Some(export)));
         }
     })

@@ -4,6 +4,7 @@ mod disabled;
 pub mod get;
 pub mod list;
 pub mod resend;
+pub mod test_event;
 pub mod urls;
 
 pub use disabled::{DisableCause, mail_disabled};

@@ -165,7 +165,9 @@ async fn the_accounts_caps_count_every_call_that_was_not_asked_for() {
     // A campaign without caps of its own is held to the account's, and a notice counts for it.
     let id = started(&world, &definition(), &list_of(2)).await;
     assert_eq!(fed(&world).await.queued, 1);
-    let rows = report::numbers(&world.app, &world.caller(), &id, None, 10).await.unwrap();
+    let rows = report::numbers(&world.app, &world.caller(), &id, &Default::default(), None, 10)
+        .await
+        .unwrap();
     assert_eq!(rows[0].rule.as_deref(), Some("day_cap"), "{rows:?}");
     end_all(&world, &id, CallResult::NoAnswer).await;
     assert_eq!(notice(&world, second).await.unwrap_err().code, CALLEE_AT_LIMIT);

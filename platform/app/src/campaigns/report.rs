@@ -5,7 +5,7 @@ use crate::auth::{Granted, ReadCalls};
 use crate::{App, AppError};
 use yunling_domain::campaign::{CallResult, REJECTED_HEADS};
 use yunling_domain::{Micros, RequestId, csv};
-use yunling_store::campaigns::{self, Hour, NumberRow, Outcomes, Progress};
+use yunling_store::campaigns::{self, Hour, NumberFilter, NumberRow, Outcomes, Progress};
 use yunling_store::{MAX_PAGE, StoreError};
 
 /// What came of a campaign so far.
@@ -87,11 +87,13 @@ pub async fn numbers(
     app: &App,
     caller: &Granted<ReadCalls>,
     id: &RequestId,
+    filter: &NumberFilter,
     after: Option<u32>,
     limit: u32,
 ) -> Result<Vec<NumberRow>, AppError> {
     let reader = app.store().reader();
-    let rows = campaigns::numbers(reader, caller.account(), id, after, u64::from(limit)).await;
+    let rows =
+        campaigns::numbers(reader, caller.account(), id, filter, after, u64::from(limit)).await;
     rows.map_err(|error| named(error, id))
 }
 
@@ -122,7 +124,7 @@ pub async fn numbers_csv(
     id: &RequestId,
     after: Option<u32>,
 ) -> Result<Stretch, AppError> {
-    let rows = numbers(app, caller, id, after, MAX_PAGE).await?;
+    let rows = numbers(app, caller, id, &NumberFilter::default(), after, MAX_PAGE).await?;
     let mut text = String::new();
     if after.is_none() {
         let head = ["number", "userdata", "state", "result", "rule", "calls", "nextAt"];

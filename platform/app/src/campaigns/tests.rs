@@ -298,7 +298,8 @@ async fn a_number_without_a_line_goes_back_and_nothing_is_told() {
     assert_eq!(counts(&read(&world, &id).await), BTreeMap::from([("refused", 1)]));
     let calls = crate::notices::list_calls(&world.app, &reading, &id, &page).await.unwrap();
     assert_eq!(calls.rows.len(), 1, "what the gate refused for good is told");
-    let rows = report::numbers(&world.app, &reading, &id, None, 10).await.unwrap();
+    let rows =
+        report::numbers(&world.app, &reading, &id, &Default::default(), None, 10).await.unwrap();
     assert_eq!(rows[0].rule.as_deref(), Some("destination_class"), "and stands with the number");
 }
 
@@ -407,7 +408,9 @@ async fn caps_hold_across_campaigns_and_the_list_across_all() {
     let view = read(&world, &second).await;
     assert_eq!(counts(&view), BTreeMap::from([("refused", 1)]));
     let reading = world.caller::<ReadCalls>();
-    let rows = report::numbers(&world.app, &reading, &second, None, 10).await.unwrap();
+    let rows = report::numbers(&world.app, &reading, &second, &Default::default(), None, 10)
+        .await
+        .unwrap();
     assert_eq!(rows[2].rule.as_deref(), Some("do_not_call"));
     assert_eq!(read(&world, &first).await.progress.out, 2);
 }

@@ -95,7 +95,7 @@ pub(crate) async fn compose(
             by: talk.map_or("", |talk| talk.ended_by.as_str()),
             hangup_reason: talk.map_or("", |talk| talk.hangup_reason.as_str()),
         });
-        CdrObject::new(&CdrFacts {
+        let record = CdrObject::new(&CdrFacts {
             account: account.as_str(),
             application: row.application.as_str(),
             conversation: conversation.as_str(),
@@ -118,7 +118,8 @@ pub(crate) async fn compose(
                 .map(|(leg, (from, to))| leg_facts(leg, from, to))
                 .collect(),
             zone,
-        })
+        });
+        CdrObject { outcome: legs.last().map(yunling_store::cdrs::outcome), ..record }
     };
     Ok(rows.iter().map(compose).collect())
 }

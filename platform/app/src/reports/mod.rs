@@ -1,9 +1,10 @@
-//! Historical queue and agent reports.
+//! Historical queue, agent and usage reports.
 #![expect(missing_docs, reason = "docs/reference/reports.md defines each figure")]
 
 pub mod agents;
 mod metrics;
 pub mod queues;
+pub mod usage;
 mod window;
 
 pub use metrics::Metrics;

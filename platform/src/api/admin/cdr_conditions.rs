@@ -4,8 +4,10 @@
 use poem_openapi::{Enum, Object};
 use serde_json::json;
 use yunling_app::AppError;
+use yunling_domain::call_outcome::CallOutcome;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER};
+use yunling_domain::parameter::MAX_USERDATA_BYTES;
 use yunling_domain::{ApplicationId, Number, RequestId};
 use yunling_store::RequestKind;
 use yunling_store::cdrs::CdrFilter;
@@ -44,6 +46,33 @@ pub(super) struct Conditions {
     pub(super) since: Option<String>,
     /// Started before this time (RFC 3339).
     pub(super) until: Option<String>,
+    /// Filter by outcome.
+    #[oai(skip_serializing_if_is_none)]
+    pub(super) outcome: Option<Outcome>,
+    /// Filter by exact user data.
+    #[oai(skip_serializing_if_is_none)]
+    pub(super) user_data: Option<String>,
+    /// Filter by the last 4 to 15 digits of any leg's called number.
+    #[oai(skip_serializing_if_is_none)]
+    pub(super) to_suffix: Option<String>,
+    /// Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller.
+    #[oai(skip_serializing_if_is_none)]
+    pub(super) from_suffix: Option<String>,
+}
+
+/// How a conversation turned out. `not_connected` means that one party was on the line and was never
+/// connected to the other.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
+#[oai(rename = "CdrOutcome", rename_all = "snake_case", remote = "CallOutcome")]
+pub(super) enum Outcome {
+    Answered,
+    NoAnswer,
+    Busy,
+    Declined,
+    NoSuchNumber,
+    Failed,
+    NotDialled,
+    NotConnected,
 }
 
 /// The call type.
@@ -123,6 +152,10 @@ impl Conditions {
             .transpose()
             .map_err(|error| AppError::field(BAD_PARAMETER, "byeType", error))?;
         Ok(CdrFilter {
+            outcome: self.outcome.map(CallOutcome::from),
+            user_data: search_text("userData", self.user_data)?,
+            to_suffix: suffix("toSuffix", self.to_suffix)?,
+            from_suffix: suffix("fromSuffix", self.from_suffix)?,
             to_number: number("to", self.to)?,
             masked_numbers: false,
             from_number: number("from", self.from)?,
@@ -154,6 +187,10 @@ pub(super) fn described(filter: &CdrFilter) -> serde_json::Value {
         "cause": filter.cause,
         "result": filter.result,
         "byeType": filter.bye_type.map(ByeType::number),
+        "outcome": filter.outcome,
+        "userData": filter.user_data,
+        "toSuffix": filter.to_suffix,
+        "fromSuffix": filter.from_suffix,
         "since": filter.started.from.map(shown),
         "until": filter.started.to.map(shown),
     });
@@ -169,6 +206,25 @@ fn number(field: &str, text: Option<String>) -> Result<Option<String>, AppError>
     text.map(parse)
         .transpose()
         .map_err(|error| AppError::field(BAD_NUMBER, field, error.to_string()))
+}
+
+fn suffix(field: &str, digits: Option<String>) -> Result<Option<String>, AppError> {
+    let is_valid = |digits: &String| {
+        (4..=15).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_digit())
+    };
+    if !digits.as_ref().is_none_or(is_valid) {
+        return Err(AppError::field(BAD_PARAMETER, field, "expected 4 to 15 digits"));
+    }
+    Ok(digits)
+}
+
+/// Text that is compared with user data. PostgreSQL accepts no NUL in it.
+pub(super) fn search_text(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
+    if text.as_ref().is_some_and(|text| text.len() > MAX_USERDATA_BYTES || text.contains('\0')) {
+        let expected = format!("expected at most {MAX_USERDATA_BYTES} bytes of text");
+        return Err(AppError::field(BAD_PARAMETER, field, expected));
+    }
+    Ok(text)
 }
 
 #[cfg(test)]

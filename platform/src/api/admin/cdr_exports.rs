@@ -4,84 +4,27 @@ use poem::web::Data;
 use poem_openapi::param::{Header, Path, Query};
 use poem_openapi::payload::Json;
 use poem_openapi::types::Any;
-use poem_openapi::{ApiResponse, Enum, Object, OpenApi};
+use poem_openapi::{ApiResponse, Object, OpenApi};
 use serde_json::Value;
 use yunling_app::auth::{Granted, ReadCalls, ScopeKind};
 use yunling_app::cdrs::exports;
 use yunling_app::cdrs::exports::{ExportOrder, ScheduleOrder};
 use yunling_app::{App, AppError};
 use yunling_domain::ApplicationId;
-use yunling_domain::error_code::{BAD_PARAMETER, MISSING_PARAMETER};
+use yunling_domain::error_code::MISSING_PARAMETER;
 use yunling_store::export_schedules::Schedule;
-use yunling_store::exports::{Export, ExportFormat};
+use yunling_store::exports::Export;
 
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
 use super::cdr_conditions::{Conditions, described};
+use super::cdr_export_format::{FileFormat, Format, Language};
 use super::once::{OnceAnswer, keyed};
 use super::query::{page, shown};
 use crate::api::download::DownloadAnswer;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
-
-/// The export's output format.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
-#[oai(rename = "CdrExportFormat", rename_all = "lowercase")]
-enum Format {
-    /// A table of legs, RFC 4180.
-    Csv,
-    /// A record a line, as the list has them.
-    Jsonl,
-    /// A workbook.
-    Xlsx,
-    /// No file: callbacks of up to 500 records each to the applications' `cdr_url`.
-    Push,
-}
-
-impl From<Format> for ExportFormat {
-    fn from(format: Format) -> Self {
-        match format {
-            Format::Csv => Self::Csv,
-            Format::Jsonl => Self::Lines,
-            Format::Xlsx => Self::Workbook,
-            Format::Push => Self::Push,
-        }
-    }
-}
-
-impl From<ExportFormat> for Format {
-    fn from(format: ExportFormat) -> Self {
-        match format {
-            ExportFormat::Csv => Self::Csv,
-            ExportFormat::Lines => Self::Jsonl,
-            ExportFormat::Workbook | ExportFormat::DatedWorkbook => Self::Xlsx,
-            ExportFormat::Push => Self::Push,
-        }
-    }
-}
-
-/// A file format.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
-#[oai(rename = "CdrFileFormat", rename_all = "lowercase")]
-enum FileFormat {
-    /// A table of legs, RFC 4180.
-    Csv,
-    /// A record a line, as the list has them.
-    Jsonl,
-    /// A workbook.
-    Xlsx,
-}
-
-impl From<FileFormat> for ExportFormat {
-    fn from(format: FileFormat) -> Self {
-        match format {
-            FileFormat::Csv => Self::Csv,
-            FileFormat::Jsonl => Self::Lines,
-            FileFormat::Xlsx => Self::Workbook,
-        }
-    }
-}
 
 /// An export of call detail records.
 #[derive(Debug, Object)]
@@ -92,6 +35,8 @@ pub(super) struct CdrExport {
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
     #[oai(skip_serializing_if_is_none)]
     date_cells: Option<bool>,
+    #[oai(skip_serializing_if_is_none)]
+    language: Option<Language>,
     /// `waiting`, `running`, `ready`, `failed`, `cancelled` or `expired`.
     state: String,
     /// The record filters.
@@ -129,7 +74,8 @@ impl CdrExport {
         Self {
             url: exports::link_for(app, caller, &export),
             format: export.ordered.format.into(),
-            date_cells: shown_date_cells(export.ordered.format),
+            date_cells: export.ordered.format.has_date_cells().then_some(true),
+            language: export.ordered.format.language().map(Language::from),
             state: export.state_at(app.clock().now()).as_str().to_owned(),
             conditions: Any(described(&export.ordered.filter)),
             schedule_id: export.ordered.schedule,
@@ -165,6 +111,8 @@ struct Order {
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
     #[oai(skip_serializing_if_is_none)]
     date_cells: Option<bool>,
+    #[oai(skip_serializing_if_is_none)]
+    language: Option<Language>,
     /// The same filters as in the CDR search. Default: all records.
     conditions: Option<Conditions>,
     /// The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when the
@@ -185,6 +133,8 @@ struct CdrExportSchedule {
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
     #[oai(skip_serializing_if_is_none)]
     date_cells: Option<bool>,
+    #[oai(skip_serializing_if_is_none)]
+    language: Option<Language>,
     /// The record filters.
     conditions: Any<Value>,
     created_at: String,
@@ -205,7 +155,8 @@ impl From<Schedule> for CdrExportSchedule {
             cron: schedule.cron,
             zone: schedule.zone,
             format: schedule.format.into(),
-            date_cells: shown_date_cells(schedule.format),
+            date_cells: schedule.format.has_date_cells().then_some(true),
+            language: schedule.format.language().map(Language::from),
             created_at: shown(schedule.created_at),
             covered_to: shown(schedule.covered_to),
             next_at: shown(schedule.next_at),
@@ -235,6 +186,8 @@ struct ScheduleRequest {
     /// With `xlsx`: times are date cells in the account's zone instead of 14-digit texts.
     #[oai(skip_serializing_if_is_none)]
     date_cells: Option<bool>,
+    #[oai(skip_serializing_if_is_none)]
+    language: Option<Language>,
     /// The same filters as in the CDR search. The schedule sets `since` and `until`: each export covers
     /// the calls that started since the previous one.
     conditions: Option<Conditions>,
@@ -291,8 +244,8 @@ impl CdrExportsApi {
         body: JsonBody<Order>,
     ) -> Result<OnceAnswer<Ordered>, Problem> {
         let key = keyed(&idempotency_key, "", &body.0)?;
-        let Order { format, date_cells, conditions, notify_application } = body.0;
-        let wanted = wanted(format, date_cells, conditions, notify_application)?;
+        let Order { format, date_cells, language, conditions, notify_application } = body.0;
+        let wanted = wanted(format, date_cells, language, conditions, notify_application)?;
         let ordered = exports::order(&app, &caller.0, wanted, key).await?;
         Ok(OnceAnswer::of(ordered, |export| {
             Ordered::Accepted(Json(CdrExport::of(&app, &caller.0, export)))
@@ -419,12 +372,19 @@ impl CdrExportsApi {
         body: JsonBody<ScheduleRequest>,
     ) -> Result<OnceAnswer<Scheduled>, Problem> {
         let key = keyed(&idempotency_key, "", &body.0)?;
-        let ScheduleRequest { cron, zone, format, date_cells, conditions, notify_application } =
-            body.0;
+        let ScheduleRequest {
+            cron,
+            zone,
+            format,
+            date_cells,
+            language,
+            conditions,
+            notify_application,
+        } = body.0;
         let wanted = ScheduleOrder {
             cron: cron.ok_or_else(|| missing("cron"))?,
             zone,
-            export: wanted(format, date_cells, conditions, notify_application)?,
+            export: wanted(format, date_cells, language, conditions, notify_application)?,
         };
         let added = exports::add_schedule(&app, &caller.0, wanted, key).await?;
         Ok(OnceAnswer::of(added, |schedule| Scheduled::Created(Json(schedule.into()))))
@@ -472,25 +432,18 @@ impl CdrExportsApi {
 }
 
 fn wanted(
-    format: Option<impl Into<ExportFormat>>,
+    format: Option<impl Into<Format>>,
     date_cells: Option<bool>,
+    language: Option<Language>,
     conditions: Option<Conditions>,
     notify_application: Option<String>,
 ) -> Result<ExportOrder, AppError> {
-    let format: ExportFormat = format.ok_or_else(|| missing("format"))?.into();
-    let has_dates = date_cells == Some(true);
-    if has_dates && format != ExportFormat::Workbook {
-        return Err(AppError::field(BAD_PARAMETER, "dateCells", "allowed only with format xlsx"));
-    }
+    let format: Format = format.ok_or_else(|| missing("format"))?.into();
     Ok(ExportOrder {
-        format: if has_dates { ExportFormat::DatedWorkbook } else { format },
+        format: format.with(date_cells, language)?,
         filter: conditions.unwrap_or_default().filter()?,
         tells: notify_application.map(ApplicationId::new),
     })
-}
-
-fn shown_date_cells(format: ExportFormat) -> Option<bool> {
-    (format == ExportFormat::DatedWorkbook).then_some(true)
 }
 
 fn missing(field: &str) -> AppError {

@@ -16,7 +16,7 @@ use yunling_store::exports::ExportFormat;
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
-use super::cdr_conditions::{CallType, Cause, Conditions};
+use super::cdr_conditions::{CallType, Cause, Conditions, Outcome};
 use super::cdr_exports::CdrExport;
 use super::once::{OnceAnswer, keyed};
 use super::query::{page, shown};
@@ -53,6 +53,9 @@ struct CallDetailRecord {
     reason: String,
     /// The confirmation key that was pressed.
     input_key: String,
+    /// Not included in callbacks or JSON Lines exports.
+    #[oai(skip_serializing_if_is_none)]
+    outcome: Option<Outcome>,
 }
 
 /// A leg of a call detail record.
@@ -104,6 +107,7 @@ impl From<CdrObject> for CallDetailRecord {
             result: record.result,
             reason: record.reason,
             input_key: record.input_key,
+            outcome: record.outcome.map(Outcome::from),
         }
     }
 }
@@ -181,9 +185,9 @@ impl CdrsApi {
     ///
     /// Returns a page of the account's ended conversations of all types, newest first. Each appears
     /// once, at its first matching leg. Filters are combined with AND. `requestId`, `to`, `agent`,
-    /// `queue`, `from`, `application` and the time range use an index. Other filters scan up to 50,000
-    /// records per page; `scannedUntil` shows where the scan stopped, and `nextCursor` continues it. No
-    /// total is returned. Requires the `calls:read` scope.
+    /// `queue`, `from`, `application`, `userData` and the time range use an index. Other filters scan
+    /// up to 50,000 records per page; `scannedUntil` shows where the scan stopped, and `nextCursor`
+    /// continues it. No total is returned. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/cdrs",
         method = "get",
@@ -235,6 +239,17 @@ impl CdrsApi {
         /// The same as `limit`.
         #[oai(name = "pageSize")]
         page_size: Query<Option<u32>>,
+        /// Filter by outcome.
+        outcome: Query<Option<Outcome>>,
+        /// Filter by exact user data.
+        #[oai(name = "userData")]
+        user_data: Query<Option<String>>,
+        /// Filter by the last 4 to 15 digits of any leg's called number.
+        #[oai(name = "toSuffix")]
+        to_suffix: Query<Option<String>>,
+        /// Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller.
+        #[oai(name = "fromSuffix")]
+        from_suffix: Query<Option<String>>,
     ) -> Result<Json<CdrPage>, Problem> {
         let conditions = Conditions {
             application: application.0,
@@ -250,6 +265,10 @@ impl CdrsApi {
             bye_type: bye_type.0,
             since: since.0,
             until: until.0,
+            outcome: outcome.0,
+            user_data: user_data.0,
+            to_suffix: to_suffix.0,
+            from_suffix: from_suffix.0,
         };
         let filter = conditions.filter()?;
         let (page, skip) = counted(limit.0, cursor.0.as_deref(), page_no.0, page_size.0)?;

@@ -53,7 +53,7 @@ pub(super) struct CallbackDelivery {
 /// A delivery attempt.
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
-struct CallbackAttempt {
+pub(super) struct CallbackAttempt {
     at: String,
     /// The receiver's HTTP status. Absent if there was no response.
     #[oai(skip_serializing_if_is_none)]

@@ -14,6 +14,7 @@ mod caller;
 mod calls;
 mod campaigns;
 mod cdr_conditions;
+mod cdr_export_format;
 mod cdr_exports;
 mod cdrs;
 mod condition;
@@ -47,8 +48,11 @@ mod secrets;
 mod sessions;
 mod spelling;
 mod system;
+mod test_events;
 mod timelines;
 mod trunks;
+mod url_warnings;
+mod usage;
 mod user_email;
 mod users;
 mod voicemails;
@@ -61,9 +65,9 @@ pub(super) use self::problem::Problem;
 pub(super) fn operations() -> impl OpenApi {
     (
         (batches::BatchesApi, campaigns::CampaignsApi, do_not_call::DoNotCallApi),
-        (calls::CallsApi, cdrs::CdrsApi, cdr_exports::CdrExportsApi),
+        (calls::CallsApi, cdrs::CdrsApi, cdr_exports::CdrExportsApi, usage::UsageApi),
         (conversations::ConversationsApi, timelines::TimelinesApi, overview::OverviewApi),
-        deliveries::DeliveriesApi,
+        (deliveries::DeliveriesApi, test_events::TestEventsApi::default()),
         (recordings::RecordingsApi, browser_tokens::BrowserTokensApi),
         api_keys::ApiKeysApi,
         secrets::SecretsApi,

@@ -105,6 +105,28 @@ async fn a_campaign_is_made_given_its_list_tried_and_started() {
 }
 
 #[tokio::test]
+async fn numbers_are_filtered_by_text_and_status() {
+    let world = World::open().await;
+    let path = format!("{CAMPAIGNS}/{}/numbers", made(&world).await);
+    let list = "number,amount,userdata\n13800100001,1,Order-41\n13800100002,2,50%\n";
+    upload(&world, Method::PUT, &path, list).await;
+    let cases: [(&str, &[&str]); 6] = [
+        ("search=0002", &["13800100002"]),
+        ("search=order-4", &["13800100001"]),
+        ("search=%25", &["13800100002"]),
+        ("status=waiting", &["13800100001", "13800100002"]),
+        ("status=waiting&search=138&limit=1", &["13800100001"]),
+        ("status=busy", &[]),
+    ];
+    for (query, expected) in cases {
+        let got = world.read(&format!("{path}?{query}")).await.body;
+        let rows = got["numbers"].as_array().unwrap().iter();
+        let numbers: Vec<&str> = rows.map(|row| row["number"].as_str().unwrap()).collect();
+        assert_eq!(numbers, expected, "{query}");
+    }
+}
+
+#[tokio::test]
 async fn a_campaign_is_changed_by_sending_what_was_read() {
     let world = World::open().await;
     let path = format!("{CAMPAIGNS}/{}", made(&world).await);

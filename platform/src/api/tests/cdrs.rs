@@ -32,7 +32,7 @@ async fn records_are_searched_by_every_condition() {
     let notices = vec![last.clone(), first.clone()];
     let everything = vec![last.clone(), click.clone(), first.clone()];
     let only_click = vec![click.clone()];
-    let cases: [(&str, &[String]); 18] = [
+    let cases: [(&str, &[String]); 27] = [
         ("", &everything),
         ("callType=click", &only_click),
         ("callType=notice", &notices),
@@ -40,6 +40,15 @@ async fn records_are_searched_by_every_condition() {
         ("to=%2B8613800100002", &only_click),
         ("from=01080001001", &everything),
         ("from=01080001002", &[]),
+        ("toSuffix=0002", &only_click),
+        ("toSuffix=1380", &[]),
+        ("fromSuffix=1001", &everything),
+        ("userData=order%207", &only_click),
+        ("userData=order%207&to=13800100002", &only_click),
+        ("userData=order%207&callType=notice", &[]),
+        ("userData=order", &[]),
+        ("outcome=answered", &everything),
+        ("outcome=busy", &[]),
         ("result=0", &everything),
         ("result=1", &[]),
         ("byeType=4", &only_click),
@@ -66,6 +75,9 @@ async fn records_are_searched_by_every_condition() {
         ("result=2", "result"),
         ("byeType=9", "byeType"),
         ("to=x", "to"),
+        ("toSuffix=12", "toSuffix"),
+        ("fromSuffix=12%254", "fromSuffix"),
+        ("userData=a%00", "userData"),
         ("since=now", "since"),
         ("since=2026-11-25T00:00:00Z&until=2026-11-24T00:00:00Z", "until"),
         ("limit=0", "limit"),
@@ -82,6 +94,7 @@ async fn records_are_searched_by_every_condition() {
         [&record["byeType"], &record["userData"], &record["callType"], &record["endedBy"]],
         ["4", "order 7", "click", "callee"]
     );
+    assert_eq!(record["outcome"], "answered");
     assert_eq!(record["cdrs"][0]["to"], "13800100002");
     let by_call = record["cdrs"][1]["callSid"].as_str().unwrap();
     assert_eq!(world.read(&format!("/api/v1/cdrs/{by_call}")).await.body, record);
@@ -274,6 +287,44 @@ async fn date_cells_are_an_option_of_xlsx() {
         order["format"] = json!("csv");
         assert_eq!(ask(&world, Method::POST, path, order).await.body["field"], "dateCells");
     }
+}
+
+#[tokio::test]
+async fn a_localised_export_has_translated_columns_and_a_dated_name() {
+    let (world, _talks) = open().await;
+    three(&world).await;
+    let range =
+        json!({ "since": "2000-01-01T00:00:00+08:00", "until": "2100-01-01T00:00:00+08:00" });
+    for (language, name, header, cells) in [
+        (
+            "zh",
+            "; filename*=UTF-8''%E8%AF%9D%E5%8D%95_",
+            "开始时间,类型,",
+            ",语音通知,01080001001,13800100001,已接听,15,",
+        ),
+        (
+            "en",
+            "; filename=\"call-records_",
+            "Start time,Type,",
+            ",Voice notification,01080001001,13800100001,Answered,15,",
+        ),
+    ] {
+        let order = json!({ "format": "csv", "language": language, "conditions": range });
+        let got = ask(&world, Method::POST, "/api/v1/cdr-exports", order).await.body;
+        assert_eq!([&got["format"], &got["language"]], ["csv", language], "{got}");
+        write_due(&world.app, &Pace::default()).await.unwrap();
+        let file = format!("/api/v1/cdr-exports/{}/file", got["id"].as_str().unwrap());
+        let file = world.read(&file).await;
+        let disposition = file.header("content-disposition").unwrap();
+        assert!(disposition.contains(&format!("{name}2000-01-01_2099-12-31.csv")), "{disposition}");
+        let lines: Vec<&str> = file.text.trim_start_matches('\u{feff}').lines().collect();
+        let (time, rest) = lines[1].split_at(19);
+        assert!(lines[0].starts_with(header) && rest.starts_with(cells), "{}", file.text);
+        chrono::NaiveDateTime::parse_from_str(time, "%Y-%m-%d %H:%M:%S").unwrap();
+    }
+    let order = json!({ "format": "jsonl", "language": "zh" });
+    let got = ask(&world, Method::POST, "/api/v1/cdr-exports", order).await;
+    assert_eq!(got.body["field"], "language");
 }
 
 #[tokio::test]

@@ -262,7 +262,12 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
     let (agent, analyst) = (world.bearer(AGENT).await, world.bearer(ANALYST).await);
     let (foreign_user, operator) = (world.bearer(FOREIGN).await, world.bearer(OPERATOR).await);
 
+    let receiver = super::test_events::Receiver::start().await;
+
     for mut operation in operations() {
+        if operation.id == "sendTestEvent" {
+            super::test_events::save_url(&world, &receiver.url("ok"), "").await;
+        }
         if operation.id == "putMediaDocument" {
             // The example's file is none of the account's.
             operation.body = media_document.body["document"].clone();
@@ -399,6 +404,7 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
                 "listUsers" | "listUserDocuments" => !got.text.contains("@example.com"),
                 // Every hour is shown, with calls or without.
                 "getOverview" => got.body["today"]["calls"] == 0,
+                "getUsage" => got.body["total"]["calls"] == 0 && got.body["callTypes"] == json!([]),
                 // Its own documents were applied; only the first account has minted keys.
                 "listAudit" => !got.text.contains("api_key.mint"),
                 _ => rows.iter().all(|row| row["key"] == OTHER_APPID),

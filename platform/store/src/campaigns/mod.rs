@@ -28,7 +28,10 @@ pub use lists::{
     list_failed, listed_numbers, open_list, stored_after,
 };
 pub use redefine::{Redefinition, ask_again, redefine};
-pub use report::{Hour, NumberRow, Outcomes, hours, numbers, outcomes, rejected, user_data};
+pub use report::{
+    Hour, NumberFilter, NumberRow, NumberStatus, Outcomes, hours, numbers, outcomes, rejected,
+    user_data,
+};
 pub use settle::{Ended, note_result};
 
 use crate::{

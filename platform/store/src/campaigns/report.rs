@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use sea_orm::{
-    ColumnTrait, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
+    ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult, QueryFilter, QueryOrder,
     QuerySelect,
 };
 use serde_json::Value;
@@ -12,7 +12,7 @@ use yunling_domain::{AccountId, CallId, Micros, RequestId};
 
 use super::{number_state, undialled};
 use crate::{
-    StoreError, backend,
+    StoreError, backend, compare,
     entity::{campaign_number, campaign_rejected},
 };
 
@@ -152,6 +152,26 @@ impl From<campaign_number::Model> for NumberRow {
     }
 }
 
+/// How far a number is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NumberStatus {
+    /// It waits for its time.
+    Waiting,
+    /// It is queued or in a call.
+    Out,
+    /// It is done, with this result.
+    Done(NumberResult),
+}
+
+/// Which of a campaign's numbers are listed.
+#[derive(Debug, Clone, Default)]
+pub struct NumberFilter {
+    /// Those whose number or user data contains this text.
+    pub search: Option<String>,
+    /// Those with this status.
+    pub status: Option<NumberStatus>,
+}
+
 /// Numbers of the account's campaign in the order of the list, behind the place `after`.
 ///
 /// # Errors
@@ -160,16 +180,32 @@ pub async fn numbers(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     id: &RequestId,
+    filter: &NumberFilter,
     after: Option<u32>,
     limit: u64,
 ) -> Result<Vec<NumberRow>, StoreError> {
+    use campaign_number::Column;
+
     is_there(connection, account, id).await?;
-    let mut find =
-        campaign_number::Entity::find().filter(campaign_number::Column::RequestId.eq(id.as_str()));
+    let mut find = campaign_number::Entity::find().filter(Column::RequestId.eq(id.as_str()));
     if let Some(after) = after {
-        find = find.filter(campaign_number::Column::N.gt(i32::try_from(after).unwrap_or(i32::MAX)));
+        find = find.filter(Column::N.gt(i32::try_from(after).unwrap_or(i32::MAX)));
     }
-    let find = find.order_by_asc(campaign_number::Column::N).limit(limit);
+    if let Some(text) = &filter.search {
+        let contains = |column| compare::contains(connection.get_database_backend(), column, text);
+        let either =
+            Condition::any().add(contains(Column::ToShown)).add(contains(Column::Userdata));
+        find = find.filter(either);
+    }
+    let find = match filter.status {
+        None => find,
+        Some(NumberStatus::Waiting) => find.filter(Column::State.eq(number_state::WAITS)),
+        Some(NumberStatus::Out) => find.filter(Column::State.eq(number_state::OUT)),
+        Some(NumberStatus::Done(result)) => find
+            .filter(Column::State.eq(number_state::DONE))
+            .filter(Column::Result.eq(result as i16)),
+    };
+    let find = find.order_by_asc(Column::N).limit(limit);
     Ok(find.all(connection).await?.into_iter().map(NumberRow::from).collect())
 }
 

@@ -6,16 +6,21 @@
 //! most so many rows a page; what was found until there is given, with a cursor to go on from. So no
 //! page is slow, and none is counted.
 
+mod outcome;
 mod purge;
 mod text;
+mod user_data;
 
 use sea_orm::{ConnectionTrait, DbBackend, EntityTrait, FromQueryResult, Value};
 use serde::{Deserialize, Serialize};
+use yunling_domain::call_outcome::CallOutcome;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
 
 use crate::{Cursor, RequestKind, StoreError, TimeRange, calls::Cdr, entity::call};
 use text::Text;
+
+pub use outcome::outcome;
 
 /// What the platform needs besides.
 pub mod platform_side {
@@ -66,6 +71,18 @@ pub struct CdrFilter {
     /// Click-to-call that ended so.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub bye_type: Option<ByeType>,
+    /// With this outcome.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outcome: Option<CallOutcome>,
+    /// With exactly this user data.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub user_data: Option<String>,
+    /// One of whose legs called a number that ends in these digits. Masked like [`Self::to_number`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to_suffix: Option<String>,
+    /// One of whose legs came from a number that ends in these digits.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from_suffix: Option<String>,
     /// The leg that they are shown at began in this range.
     pub started: TimeRange,
 }
@@ -150,8 +167,16 @@ impl CdrFilter {
             .filter_map(|(_, column, value)| Some((column, value.as_deref()?)))
     }
 
+    /// The columns whose last digits are given, with those digits.
+    fn suffixes(&self, pick: Pick) -> impl Iterator<Item = (&'static str, &str)> {
+        [("to_number", &self.to_suffix), ("from_number", &self.from_suffix)]
+            .into_iter()
+            .filter(move |_| pick == Pick::Dialled)
+            .filter_map(|(column, digits)| Some((column, digits.as_deref()?)))
+    }
+
     fn picks(&self, pick: Pick) -> bool {
-        self.of_leg(pick).next().is_some()
+        self.of_leg(pick).chain(self.suffixes(pick)).next().is_some()
     }
 
     /// The column whose index is read, and what it has to be.
@@ -185,8 +210,8 @@ pub async fn find(
     part: &Part<'_>,
 ) -> Result<Found, StoreError> {
     let backend = connection.get_database_backend();
-    let bound = bound(connection, account, filter, part).await?;
-    let look = page(account, filter, part, bound.as_ref());
+    let reach = reach(connection, account, filter, part).await?;
+    let look = page(account, filter, part, &reach);
     let rows = call::Entity::find().from_raw_sql(look.statement(backend)).all(connection).await?;
     let mut rows = rows.into_iter().map(Cdr::try_from).collect::<Result<Vec<_>, _>>()?;
     let limit = usize::try_from(part.limit).unwrap_or(usize::MAX);
@@ -196,21 +221,38 @@ pub async fn find(
             rows.last().map(|row| Cursor { at: row.started_at, id: row.call_id.to_string() });
         return Ok(Found { rows, next, scanned_until: None });
     }
-    let next = bound.map(|bound| Cursor { at: Micros(bound.started_at), id: bound.call_id });
+    let next = match reach {
+        Reach::Until(bound) => Some(Cursor { at: Micros(bound.started_at), id: bound.call_id }),
+        Reach::All | Reach::Among(_) => None,
+    };
     let is_short = rows.len() < limit;
     let scanned_until = next.as_ref().filter(|_| is_short).map(|next| next.at);
     Ok(Found { rows, next, scanned_until })
 }
 
-async fn bound(
+/// The rows that a page may look at.
+enum Reach {
+    All,
+    /// Down to this place, where the scan limit is reached.
+    Until(Place),
+    /// The legs of these few conversations.
+    Among(Vec<String>),
+}
+
+async fn reach(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     filter: &CdrFilter,
     part: &Part<'_>,
-) -> Result<Option<Place>, StoreError> {
-    let Some(look) = last_scanned(account, filter, part) else { return Ok(None) };
+) -> Result<Reach, StoreError> {
+    if let Some(text) = &filter.user_data
+        && let Some(few) = user_data::candidates(connection, account, text).await?
+    {
+        return Ok(Reach::Among(few));
+    }
+    let Some(look) = last_scanned(account, filter, part) else { return Ok(Reach::All) };
     let look = look.statement(connection.get_database_backend());
-    Ok(Place::find_by_statement(look).one(connection).await?)
+    Ok(Place::find_by_statement(look).one(connection).await?.map_or(Reach::All, Reach::Until))
 }
 
 /// The place of the last row that may be looked at; nothing where an index answers every condition.
@@ -229,12 +271,15 @@ fn last_scanned(account: &AccountId, filter: &CdrFilter, part: &Part<'_>) -> Opt
 }
 
 /// One row more than are wanted, until that place.
-fn page(account: &AccountId, filter: &CdrFilter, part: &Part<'_>, bound: Option<&Place>) -> Text {
+fn page(account: &AccountId, filter: &CdrFilter, part: &Part<'_>, reach: &Reach) -> Text {
     let driver = filter.driver();
     let mut look = Text::new(&format!("SELECT {COLUMNS} FROM \"call\" AS c"));
-    look.driven(account, filter, driver, part.after);
+    match reach {
+        Reach::Among(few) => look.among(account, few, filter, driver, part.after),
+        Reach::All | Reach::Until(_) => look.driven(account, filter, driver, part.after),
+    }
     look.rest(filter, driver);
-    if let Some(bound) = bound {
+    if let Reach::Until(bound) = reach {
         let place = [bound.started_at.into(), bound.call_id.as_str().into()];
         look.push(" AND (c.started_at, c.call_id) >= (?, ?)", place);
     }
@@ -259,10 +304,11 @@ pub async fn plan(
         DbBackend::Postgres => ("EXPLAIN", "QUERY PLAN"),
         _ => ("EXPLAIN QUERY PLAN", "detail"),
     };
-    let bound = bound(connection, account, filter, part).await?;
-    let page = page(account, filter, part, bound.as_ref());
+    let reach = reach(connection, account, filter, part).await?;
+    let lookup = filter.user_data.as_deref().map(|text| user_data::lookup(account, text));
+    let scan = last_scanned(account, filter, part).filter(|_| !matches!(reach, Reach::Among(_)));
     let mut lines = Vec::new();
-    for look in [last_scanned(account, filter, part), Some(page)] {
+    for look in [lookup, scan, Some(page(account, filter, part, &reach))] {
         let Some(look) = look else { continue };
         let mut statement = look.statement(backend);
         statement.sql = format!("{explain} {}", statement.sql);

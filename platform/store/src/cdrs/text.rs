@@ -5,7 +5,7 @@
 use sea_orm::{DbBackend, Statement, Value};
 use yunling_domain::AccountId;
 
-use super::{CdrFilter, Driver, Pick};
+use super::{CdrFilter, Driver, Pick, outcome, user_data};
 use crate::{Cursor, TimeRange, backend};
 
 /// SQL and its parameters, in their order.
@@ -60,19 +60,38 @@ impl Text {
         if let Some((column, value)) = filter.driven(driver) {
             self.push(&format!(" AND c.{column} = ?"), [value.into()]);
         }
-        self.within(filter.started);
-        if let Some(after) = after {
-            let place = [after.at.0.into(), after.id.as_str().into()];
-            self.push(" AND (c.started_at, c.call_id) < (?, ?)", place);
-        }
+        self.within(filter.started, after);
     }
 
-    fn within(&mut self, range: TimeRange) {
+    /// The same conditions, answered from the index of these conversations.
+    pub(super) fn among(
+        &mut self,
+        account: &AccountId,
+        conversations: &[String],
+        filter: &CdrFilter,
+        driver: Driver,
+        after: Option<&Cursor>,
+    ) {
+        let ids = conversations.iter().map(|id| [Value::from(id.as_str())]);
+        let (marks, ids) = backend::rows(ids, &[Value::from("")]);
+        self.push(&format!(" WHERE c.conversation_id IN ({marks})"), ids);
+        self.push(" AND c.account || '' = ?", [account.as_str().into()]);
+        if let Some((column, value)) = filter.driven(driver) {
+            self.push(&format!(" AND c.{column} || '' = ?"), [value.into()]);
+        }
+        self.within(filter.started, after);
+    }
+
+    fn within(&mut self, range: TimeRange, after: Option<&Cursor>) {
         if let Some(from) = range.from {
             self.push(" AND c.started_at >= ?", [from.0.into()]);
         }
         if let Some(to) = range.to {
             self.push(" AND c.started_at < ?", [to.0.into()]);
+        }
+        if let Some(after) = after {
+            let place = [after.at.0.into(), after.id.as_str().into()];
+            self.push(" AND (c.started_at, c.call_id) < (?, ?)", place);
         }
     }
 
@@ -121,6 +140,12 @@ impl Text {
         if let Some(bye_type) = filter.bye_type {
             self.scanned(" AND c.bye_type = ?", [i16::from(bye_type.number()).into()]);
         }
+        if let Some(wanted) = filter.outcome {
+            self.scanned(&format!(" AND {} = ?", outcome::sql()), [wanted.as_str().into()]);
+        }
+        if let Some(text) = &filter.user_data {
+            self.scanned(&format!(" AND {} = ?", user_data::SQL), [text.as_str().into()]);
+        }
         match filter.result {
             // The callee answered: of a click its `byeType` says so.
             Some(0) => self
@@ -148,10 +173,14 @@ impl Text {
         for (column, value) in filter.of_leg(pick).filter(|given| Some(*given) != driven) {
             self.scanned(&format!(" AND {alias}.{column} || '' = ?"), [value.into()]);
         }
-        if pick == Pick::Dialled && filter.from_number.is_some() && filter.masked_numbers {
+        for (column, digits) in filter.suffixes(pick) {
+            self.scanned(&format!(" AND {alias}.{column} LIKE ?"), [format!("%{digits}").into()]);
+        }
+        let is_masked = pick == Pick::Dialled && filter.masked_numbers;
+        if is_masked && (filter.from_number.is_some() || filter.from_suffix.is_some()) {
             self.push(&format!(" AND {}", crate::calls::caller_is_visible(alias)), []);
         }
-        if pick == Pick::Dialled && filter.to_number.is_some() && filter.masked_numbers {
+        if is_masked && (filter.to_number.is_some() || filter.to_suffix.is_some()) {
             // "click" is found by its key.
             let unmasked = format!(
                 " AND NOT EXISTS (SELECT 1 FROM click \

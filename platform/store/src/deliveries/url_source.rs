@@ -22,7 +22,8 @@ pub enum UrlSource {
 }
 
 impl UrlSource {
-    pub(super) const fn as_str(self) -> &'static str {
+    /// The field's name.
+    pub const fn as_str(self) -> &'static str {
         match self {
             Self::Notice => "notice_url",
             Self::Status => "status_url",

@@ -13,6 +13,9 @@ pub(crate) struct Model {
     pub(crate) calls: i64,
     pub(crate) answered: i64,
     pub(crate) talk_s: i64,
+    pub(crate) application: String,
+    pub(crate) kind: String,
+    pub(crate) billable_min: i64,
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

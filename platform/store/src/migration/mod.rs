@@ -32,6 +32,7 @@ mod m20261224_000026_cdr_agents;
 mod m20261225_000027_callback_urls;
 mod m20261225_000028_contact_centre;
 mod m20261225_000029_user_identities;
+mod m20261225_000030_usage_and_search;
 mod table;
 
 /// An arbitrary number that every Yunling process locks while it migrates on PostgreSQL.
@@ -69,6 +70,7 @@ impl MigratorTrait for Migrator {
             Box::new(m20261225_000027_callback_urls::Migration),
             Box::new(m20261225_000028_contact_centre::Migration),
             Box::new(m20261225_000029_user_identities::Migration),
+            Box::new(m20261225_000030_usage_and_search::Migration),
         ]
     }
 }

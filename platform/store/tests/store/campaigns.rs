@@ -235,7 +235,10 @@ async fn a_number_is_asked_about_when_it_is_due_and_out_once() {
     assert!(has_due(store.reader(), &id("1"), later).await.unwrap());
     let progress = read(store, "a", "1").await.unwrap();
     assert_eq!(progress.out, 2);
-    let rows = campaigns::numbers(store.reader(), &account("a"), &id("1"), None, 9).await.unwrap();
+    let rows =
+        campaigns::numbers(store.reader(), &account("a"), &id("1"), &Default::default(), None, 9)
+            .await
+            .unwrap();
     let shown: Vec<_> =
         rows.iter().map(|row| (row.is_out, row.due_at, row.rule.as_deref(), row.result)).collect();
     assert_eq!(
@@ -247,7 +250,9 @@ async fn a_number_is_asked_about_when_it_is_due_and_out_once() {
             (false, None, Some("do_not_call"), Some(refused)),
         ]
     );
-    let foreign = campaigns::numbers(store.reader(), &account("b"), &id("1"), None, 9).await;
+    let foreign =
+        campaigns::numbers(store.reader(), &account("b"), &id("1"), &Default::default(), None, 9)
+            .await;
     assert!(matches!(foreign, Err(StoreError::NotFound(_))), "{foreign:?}");
     assert_eq!(lines(store.reader(), &id("1")).await.unwrap()[LINE], 2);
 
@@ -417,7 +422,10 @@ async fn a_run_is_made_once_for_each_time_and_has_the_whole_list() {
     write!(store, |tx| finish_copy(tx, &copied, &id("run1"))).unwrap();
     let run = read(store, "a", "run1").await.unwrap().campaign;
     assert_eq!((run.state, run.total, run.parent), (CampaignState::Running, 5, Some(id("daily"))));
-    let rows = campaigns::numbers(store.reader(), &tenant, &id("run1"), None, 9).await.unwrap();
+    let rows =
+        campaigns::numbers(store.reader(), &tenant, &id("run1"), &Default::default(), None, 9)
+            .await
+            .unwrap();
     assert_eq!((rows.len(), rows[0].userdata.as_deref()), (5, Some("mine")));
     let page = PageRequest { after: None, limit: 9 };
     let runs = campaigns::list(store.reader(), &tenant, Some(&id("daily")), &page).await.unwrap();

@@ -271,6 +271,10 @@ async fn masked_numbers_are_not_found_by_guessing() {
         };
         assert!(finds(false).await, "{}", leg.call_id);
         assert_eq!(finds(true).await, leg.leg == 0, "{}", leg.call_id);
+        let to_suffix = Some(leg.to_number[1..].to_owned());
+        let by_suffix = CdrFilter { to_number: None, to_suffix, ..filter(true) };
+        let rows = found(store, &by_suffix, &part).await.rows;
+        assert_eq!(rows.iter().any(|row| row.conversation_id.as_str() == "CV5"), leg.leg == 0);
     }
 }
 

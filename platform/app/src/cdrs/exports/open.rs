@@ -8,6 +8,7 @@ use crate::{App, AppError};
 use std::io::{ErrorKind, SeekFrom};
 use std::pin::Pin;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncSeekExt as _};
+use yunling_domain::Lang;
 use yunling_domain::error_code::{
     EXPORT_DELETED, EXPORT_NOT_READY, RANGE_NOT_SATISFIABLE, RECORDING_STORE_UNAVAILABLE,
 };
@@ -93,8 +94,25 @@ pub async fn open(app: &App, export: &Export, range: Option<&str>) -> Result<Dow
         None => in_objects(app, export, part).await?,
         Some(node) => on_disk(app, export, node, part).await?,
     };
-    let (name, media_type) = (link::name(export), sheet::media_type(export.ordered.format));
+    let (name, media_type) = (file_name(app, export), sheet::media_type(export.ordered.format));
     Ok(Download { name, media_type, whole, part, bytes })
+}
+
+/// A localised file is named after the days that it covers, or else the day of the export.
+fn file_name(app: &App, export: &Export) -> String {
+    let ordered = &export.ordered;
+    let title = match ordered.format.language() {
+        Some(Lang::Zh) => "话单",
+        Some(Lang::En) => "call-records",
+        None => return link::name(export),
+    };
+    let directory = app.directory();
+    let zone = directory.account(&ordered.account).map_or(app.settings().zone.0, |own| own.zone);
+    let range = ordered.filter.started;
+    let last = range.to.map_or(ordered.created_at, |end| end.plus_ms(-1)).date(zone);
+    let first = range.from.map(|start| start.date(zone)).filter(|first| *first < last);
+    let first = first.map(|first| format!("{first}_")).unwrap_or_default();
+    format!("{title}_{first}{last}.{}", sheet::extension(ordered.format))
 }
 
 type Bytes = Pin<Box<dyn AsyncRead + Send>>;

@@ -38,13 +38,10 @@ impl ExportOrder {
 
     /// What the records may show: of a push, which goes where callbacks go, what callbacks show.
     pub(super) fn sight<S: ScopeKind>(&self, caller: &Granted<S>) -> Visibility {
-        match self.format {
-            ExportFormat::Push => Visibility::CALLBACK,
-            ExportFormat::Csv
-            | ExportFormat::Lines
-            | ExportFormat::Workbook
-            | ExportFormat::DatedWorkbook => Visibility::of_scopes(caller.scopes()),
+        if self.format == ExportFormat::Push {
+            return Visibility::CALLBACK;
         }
+        Visibility::of_scopes(caller.scopes())
     }
 }
 
@@ -60,13 +57,7 @@ pub async fn order<S: ScopeKind>(
     wanted: ExportOrder,
     idempotency: Option<Idempotency>,
 ) -> Result<Once<Export>, AppError> {
-    let route = match wanted.format {
-        ExportFormat::Push => cdrs::push::ROUTE,
-        ExportFormat::Csv
-        | ExportFormat::Lines
-        | ExportFormat::Workbook
-        | ExportFormat::DatedWorkbook => ROUTE,
-    };
+    let route = if wanted.format == ExportFormat::Push { cdrs::push::ROUTE } else { ROUTE };
     let repeatable = Repeatable::new(app, caller, route, idempotency);
     let ordered = match repeatable.earlier().await? {
         Some(earlier) => earlier,

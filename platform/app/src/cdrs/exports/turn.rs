@@ -159,12 +159,10 @@ async fn one_turn(
     if waits_for_calls(app, export).await? {
         return Ok(give_back(app, id, holder, app.clock().now().plus_ms(CALLS_MS)).await?);
     }
-    let turn = match export.ordered.format {
-        ExportFormat::Push => push::turn(app, export, &mut holder, pace).await,
-        ExportFormat::Csv
-        | ExportFormat::Lines
-        | ExportFormat::Workbook
-        | ExportFormat::DatedWorkbook => file::turn(app, export, &mut holder, pace).await,
+    let turn = if export.ordered.format == ExportFormat::Push {
+        push::turn(app, export, &mut holder, pace).await
+    } else {
+        file::turn(app, export, &mut holder, pace).await
     };
     match turn {
         Ok(TurnEnd::Complete { whole, in_objects }) => {

@@ -7,9 +7,11 @@ mod view;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use poem::Request;
 use poem::web::Data;
 use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::{Binary, Json};
+use poem_openapi::types::ToJSON as _;
 use poem_openapi::{ApiResponse, Object, OpenApi};
 use yunling_app::auth::{ReadCalls, SendNotices};
 use yunling_app::campaigns::change::{self, Change};
@@ -20,16 +22,17 @@ use yunling_app::{App, AppError};
 use yunling_domain::RequestId;
 use yunling_domain::error_code::BAD_PARAMETER;
 use yunling_store::MAX_PAGE;
-use yunling_store::campaigns::ListKind;
+use yunling_store::campaigns::{ListKind, NumberFilter};
 
 use self::definition::NewCampaign;
 use self::view::{
-    Campaign, CampaignNumber, CampaignNumberPage, CampaignPage, CampaignPlan, CampaignReport,
-    CampaignSummary, UploadedList,
+    Campaign, CampaignNumber, CampaignNumberPage, CampaignNumberStatus, CampaignPage, CampaignPlan,
+    CampaignReport, CampaignSummary, UploadedList,
 };
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
+use super::cdr_conditions::search_text;
 use super::csv_body::CsvBody;
 use super::csv_file::CsvFile;
 use super::list_preview::ListPreview;
@@ -37,6 +40,7 @@ use super::media::SoundAnswer;
 use super::once::{OnceAnswer, keyed};
 use super::query::page;
 use super::spelling::SpellChecked;
+use super::url_warnings;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
@@ -83,11 +87,14 @@ impl CampaignsApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: SpellChecked<NewCampaign>,
+        request: &Request,
     ) -> Result<OnceAnswer<CreatedAnswer>, Problem> {
         let key = keyed(&idempotency_key, "", &body.value)?;
+        let sent = body.value.to_json().unwrap_or_default();
         let made = create::run(&app, &caller.0, &body.value.definition()?, key).await?;
+        let warnings = [body.warnings, url_warnings::of(&app, request, &sent).await].concat();
         Ok(OnceAnswer::of(made, |view| {
-            CreatedAnswer::Created(Json(Campaign::with_warnings(view, body.warnings)))
+            CreatedAnswer::Created(Json(Campaign::with_warnings(view, warnings)))
         }))
     }
 
@@ -164,10 +171,13 @@ impl CampaignsApi {
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
         body: SpellChecked<NewCampaign>,
+        request: &Request,
     ) -> Result<Json<Campaign>, Problem> {
+        let sent = body.value.to_json().unwrap_or_default();
         let (id, definition) = (RequestId::new(campaign_id.0), body.value.definition()?);
         let view = redefine::run(&app, &caller.0, &id, &definition).await?;
-        Ok(Json(Campaign::with_warnings(view, body.warnings)))
+        let warnings = [body.warnings, url_warnings::of(&app, request, &sent).await].concat();
+        Ok(Json(Campaign::with_warnings(view, warnings)))
     }
 
     /// Upload a contact list
@@ -278,6 +288,7 @@ impl CampaignsApi {
         operation_id = "listCampaignNumbers",
         tag = "Tags::Campaigns"
     )]
+    #[expect(clippy::too_many_arguments, reason = "one argument for each parameter of the query")]
     async fn list_campaign_numbers(
         &self,
         caller: Caller<ReadCalls>,
@@ -289,6 +300,10 @@ impl CampaignsApi {
         limit: Query<Option<u32>>,
         /// The `nextAfter` of the previous page.
         after: Query<Option<u32>>,
+        /// Only rows whose number or user data contains this text.
+        search: Query<Option<String>>,
+        /// Only rows with this state or outcome.
+        status: Query<Option<CampaignNumberStatus>>,
     ) -> Result<Json<CampaignNumberPage>, Problem> {
         let limit = limit.0.unwrap_or(USUAL_PAGE);
         if !(1..=MAX_PAGE).contains(&limit) {
@@ -296,7 +311,11 @@ impl CampaignsApi {
             return Err(AppError::field(BAD_PARAMETER, "limit", expected).into());
         }
         let id = RequestId::new(campaign_id.0);
-        let rows = report::numbers(&app, &caller.0, &id, after.0, limit).await?;
+        let filter = NumberFilter {
+            search: search_text("search", search.0)?,
+            status: status.0.map(CampaignNumberStatus::stored),
+        };
+        let rows = report::numbers(&app, &caller.0, &id, &filter, after.0, limit).await?;
         let is_full = rows.len() == limit as usize;
         Ok(Json(CampaignNumberPage {
             next_after: rows.last().map(|row| row.n).filter(|_| is_full),

@@ -1,12 +1,12 @@
 //! How campaigns, plans and reports are shown.
 
-use poem_openapi::Object;
+use poem_openapi::{Enum, Object};
 use std::collections::BTreeMap;
 use yunling_app::campaigns::get::CampaignView;
 use yunling_app::campaigns::plan::{Fate, Plan, Planned};
 use yunling_app::campaigns::report::{Report, state};
 use yunling_domain::campaign::{CallResult, NumberResult};
-use yunling_store::campaigns::{CampaignState, NumberRow, Progress};
+use yunling_store::campaigns::{CampaignState, NumberRow, NumberStatus, Progress};
 
 use super::definition::NewCampaign;
 use crate::api::admin::query::shown;
@@ -128,7 +128,8 @@ pub(super) struct Campaign {
     /// While the state is `loading`: how many numbers of the incoming list are stored so far.
     #[oai(skip_serializing_if_is_none)]
     stored_numbers: Option<u32>,
-    /// After a create or update: the unknown fields that were ignored, at most 50.
+    /// After a create or update: the unknown fields that were ignored, at most 50, and the callback
+    /// URLs that this server blocks.
     #[oai(skip_serializing_if_is_none)]
     warnings: Option<Vec<String>>,
 }
@@ -196,6 +197,41 @@ impl From<NumberRow> for CampaignNumber {
             calls: row.calls,
             next_at: row.due_at.map(shown),
         }
+    }
+}
+
+/// The state of a number that is not done, or the outcome of one that is.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
+#[oai(rename_all = "snake_case")]
+pub(super) enum CampaignNumberStatus {
+    Waiting,
+    Out,
+    Confirmed,
+    Answered,
+    Busy,
+    NoAnswer,
+    Declined,
+    NoSuchNumber,
+    Failed,
+    Refused,
+    Cancelled,
+}
+
+impl CampaignNumberStatus {
+    pub(super) const fn stored(self) -> NumberStatus {
+        NumberStatus::Done(match self {
+            Self::Waiting => return NumberStatus::Waiting,
+            Self::Out => return NumberStatus::Out,
+            Self::Confirmed => NumberResult::Confirmed,
+            Self::Answered => NumberResult::Answered,
+            Self::Busy => NumberResult::Busy,
+            Self::NoAnswer => NumberResult::NoAnswer,
+            Self::Declined => NumberResult::Declined,
+            Self::NoSuchNumber => NumberResult::NoSuchNumber,
+            Self::Failed => NumberResult::Failed,
+            Self::Refused => NumberResult::Refused,
+            Self::Cancelled => NumberResult::Cancelled,
+        })
     }
 }
 

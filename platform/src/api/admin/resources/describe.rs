@@ -297,6 +297,7 @@ fn written(resource: &Value) -> Value {
         "type": "object", "required": ["resource"],
         "properties": {
             "resource": resource,
+            "warnings": warnings(),
             "minted": {
                 "type": "array",
                 "description": "Generated secrets. They are returned only once.",
@@ -306,6 +307,13 @@ fn written(resource: &Value) -> Value {
                 },
             },
         },
+    })
+}
+
+fn warnings() -> Value {
+    json!({
+        "type": "array", "items": { "type": "string" },
+        "description": "Callback URLs that this server blocks. They do not prevent saving.",
     })
 }
 
@@ -326,6 +334,7 @@ fn changes() -> Value {
         "type": "object", "required": ["changes", "problems"],
         "properties": {
             "changes": { "type": "array", "items": change },
+            "warnings": warnings(),
             "problems": {
                 "type": "array", "items": { "type": "string" },
                 "description": "Problems that must be fixed before any change can be applied.",

@@ -10,7 +10,7 @@ use yunling_app::auth::{
     ManageAccounts, ManageUsers, ReadMedia, ReadSettings, WriteMedia, WriteSettings,
 };
 use yunling_app::provisioning::resources;
-use yunling_app::provisioning::resources::{Editor, Reader, Sent};
+use yunling_app::provisioning::resources::{Editor, Put, Reader, Sent};
 use yunling_app::requests::condition::Condition;
 use yunling_app::requests::json_body;
 use yunling_app::{App, AppError};
@@ -22,6 +22,7 @@ use crate::api::admin::Problem;
 use crate::api::admin::caller::{Caller, OperatorCaller};
 use crate::api::admin::condition::condition;
 use crate::api::admin::query::page;
+use crate::api::admin::url_warnings;
 use crate::api::answer::REPLAYED;
 use crate::api::body;
 use crate::api::idempotency_key::IdempotencyKey;
@@ -125,12 +126,33 @@ pub(super) async fn put(
     let (app, kind) = (app(request)?, collection.kind);
     if only_plan.0 == Some(true) {
         let plan = resources::plan(app, &editor, kind, &key, sent, condition).await;
-        return Ok(json_answer(StatusCode::OK, &planned(&plan.map_err(Problem)?), None));
+        let plan = plan.map_err(Problem)?;
+        let changes = plan.steps.iter().flat_map(|step| &step.changes);
+        let changed: Map<String, Value> = changes
+            .filter_map(|change| Some((change.field.clone(), change.new.clone()?)))
+            .collect();
+        let mut answer = planned(&plan);
+        warn(&mut answer, url_warnings::of(app, request, &Value::Object(changed)).await);
+        return Ok(json_answer(StatusCode::OK, &answer, None));
     }
     let put = resources::put(app, &editor, kind, &key, sent, condition).await.map_err(Problem)?;
     let status = if put.is_new { StatusCode::CREATED } else { StatusCode::OK };
     let version = put.resource.version;
-    Ok(json_answer(status, &written(put), Some(version)))
+    Ok(json_answer(status, &checked(app, request, put).await, Some(version)))
+}
+
+/// What was written, with warnings about its URLs.
+async fn checked(app: &App, request: &Request, put: Put) -> Value {
+    let mut answer = written(put);
+    let warnings = url_warnings::of(app, request, &answer["resource"]["document"]).await;
+    warn(&mut answer, warnings);
+    answer
+}
+
+fn warn(answer: &mut Value, warnings: Vec<String>) {
+    if !warnings.is_empty() {
+        answer["warnings"] = json!(warnings);
+    }
 }
 
 pub(super) async fn create(
@@ -147,7 +169,8 @@ pub(super) async fn create(
         resources::create(app(request)?, &editor, collection.kind, document, idempotency).await;
     let created = created.map_err(Problem)?;
     let version = created.put.resource.version;
-    let mut answer = json_answer(StatusCode::CREATED, &written(created.put), Some(version));
+    let answer = checked(app(request)?, request, created.put).await;
+    let mut answer = json_answer(StatusCode::CREATED, &answer, Some(version));
     if created.replayed {
         answer.headers_mut().insert(REPLAYED, header::HeaderValue::from_static("true"));
     }

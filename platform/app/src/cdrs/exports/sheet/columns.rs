@@ -1,3 +1,6 @@
+use super::localised;
+use chrono::NaiveDateTime;
+use yunling_domain::Lang;
 use yunling_domain::cdr::CdrObject;
 
 /// How many there are.
@@ -34,14 +37,57 @@ pub(super) const NAMES: [&str; COLUMNS] = [
     "queue",
 ];
 
-/// Columns that people add up.
-pub(super) fn is_number(column: usize) -> bool {
-    matches!(NAMES.get(column), Some(&("callSeq" | "duration" | "recordingDuration")))
+/// The columns of one file: the API's, or a selection with localised headers and values.
+pub(super) struct Layout {
+    pub(super) headers: Vec<&'static str>,
+    /// Each column's position in [`NAMES`].
+    sources: Vec<usize>,
+    language: Option<Lang>,
 }
 
-/// Columns of 14-digit times.
-pub(super) fn is_time(column: usize) -> bool {
-    matches!(NAMES.get(column), Some(&("startTime" | "ringTime" | "answerTime" | "stopTime")))
+impl Layout {
+    pub(super) fn of(language: Option<Lang>) -> Self {
+        let (sources, headers) = match language {
+            None => NAMES.into_iter().enumerate().unzip(),
+            Some(language) => localised::headers(language)
+                .map(|(name, header)| {
+                    let source = NAMES.iter().position(|known| *known == name);
+                    (source.expect("localised columns are among the API's"), header)
+                })
+                .unzip(),
+        };
+        Self { headers, sources, language }
+    }
+
+    fn name(&self, column: usize) -> &'static str {
+        self.sources.get(column).map_or("", |source| NAMES[*source])
+    }
+
+    /// Columns that people add up.
+    pub(super) fn is_number(&self, column: usize) -> bool {
+        matches!(self.name(column), "callSeq" | "duration" | "recordingDuration")
+    }
+
+    /// Columns of 14-digit times.
+    pub(super) fn is_time(&self, column: usize) -> bool {
+        matches!(self.name(column), "startTime" | "ringTime" | "answerTime" | "stopTime")
+    }
+
+    /// A row for each leg, newest first.
+    pub(super) fn rows<'a>(&'a self, record: &'a CdrObject) -> impl Iterator<Item = Vec<&'a str>> {
+        rows(record).map(move |row| {
+            let cell = |source: &usize| match self.language {
+                Some(language) => localised::value(record, NAMES[*source], row[*source], language),
+                None => row[*source],
+            };
+            self.sources.iter().map(cell).collect()
+        })
+    }
+}
+
+/// Reads a 14-digit local time.
+pub(super) fn time(stamp: &str) -> Option<NaiveDateTime> {
+    NaiveDateTime::parse_from_str(stamp, "%Y%m%d%H%M%S").ok()
 }
 
 /// A row for each leg, newest first.

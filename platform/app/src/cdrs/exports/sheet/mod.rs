@@ -3,18 +3,20 @@
 //! from there, whatever was written behind it.
 
 mod columns;
+mod localised;
 mod out;
 mod workbook;
 mod zip;
 
 pub(super) use out::Out;
 
+use columns::Layout;
 use serde::{Deserialize, Serialize};
 use std::io;
 use workbook::{Times, Workbook};
 use yunling_domain::cdr::CdrObject;
-use yunling_domain::csv;
-use yunling_store::exports::ExportFormat;
+use yunling_domain::{Lang, csv};
+use yunling_store::exports::{ExportFormat, PlainFormat};
 
 /// What makes spreadsheets read UTF-8: without it Excel takes Chinese for another encoding.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
@@ -25,6 +27,8 @@ const BYTE_ORDER_MARK: &str = "\u{feff}";
 pub(super) enum Sheet {
     /// A table of legs, RFC 4180.
     Csv,
+    /// The same table for people.
+    LocalisedCsv(Lang),
     /// An object a line.
     Lines,
     /// A workbook, in worksheets of a table of legs each.
@@ -37,19 +41,20 @@ impl Sheet {
     /// # Errors
     /// The disk does not take it.
     pub(super) fn begin(format: ExportFormat, out: &mut Out) -> io::Result<Option<Self>> {
-        Ok(match format {
-            ExportFormat::Csv => {
+        let language = format.language();
+        Ok(match format.plain() {
+            PlainFormat::Csv => {
                 let mut head = BYTE_ORDER_MARK.to_owned();
-                csv::push_record(&mut head, columns::NAMES);
+                csv::push_record(&mut head, Layout::of(language).headers);
                 out.append(head.as_bytes())?;
-                Some(Self::Csv)
+                Some(language.map_or(Self::Csv, Self::LocalisedCsv))
             }
-            ExportFormat::Lines => Some(Self::Lines),
-            ExportFormat::Workbook => Some(Self::Workbook(Workbook::begin(out, Times::Text)?)),
-            ExportFormat::DatedWorkbook => {
-                Some(Self::Workbook(Workbook::begin(out, Times::Dates)?))
+            PlainFormat::Lines => Some(Self::Lines),
+            PlainFormat::Workbook => {
+                let times = if format.has_date_cells() { Times::Dates } else { Times::Text };
+                Some(Self::Workbook(Workbook::begin(out, times, language)?))
             }
-            ExportFormat::Push => None,
+            PlainFormat::Push => None,
         })
     }
 
@@ -65,6 +70,18 @@ impl Sheet {
                     for row in columns::rows(record) {
                         csv::push_record(&mut text, row);
                     }
+                }
+                out.append(text.as_bytes())
+            }
+            Self::LocalisedCsv(language) => {
+                let (mut text, layout) = (String::new(), Layout::of(Some(*language)));
+                for row in records.iter().flat_map(|record| layout.rows(record)) {
+                    let cells = row.iter().enumerate().map(|(column, cell)| {
+                        let time = layout.is_time(column).then(|| columns::time(cell)).flatten();
+                        time.map_or_else(|| (*cell).to_owned(), |time| time.to_string())
+                    });
+                    let cells: Vec<String> = cells.collect();
+                    csv::push_record(&mut text, cells.iter().map(String::as_str));
                 }
                 out.append(text.as_bytes())
             }
@@ -86,7 +103,7 @@ impl Sheet {
     /// The disk does not take it.
     pub(super) fn end(&mut self, out: &mut Out) -> io::Result<()> {
         match self {
-            Self::Csv | Self::Lines => Ok(()),
+            Self::Csv | Self::LocalisedCsv(_) | Self::Lines => Ok(()),
             Self::Workbook(workbook) => workbook.end(out),
         }
     }
@@ -94,23 +111,21 @@ impl Sheet {
 
 /// A file's ending.
 pub(super) const fn extension(format: ExportFormat) -> &'static str {
-    match format {
-        ExportFormat::Csv => "csv",
-        ExportFormat::Lines => "jsonl",
-        ExportFormat::Workbook | ExportFormat::DatedWorkbook => "xlsx",
-        ExportFormat::Push => "none",
+    match format.plain() {
+        PlainFormat::Csv | PlainFormat::Lines | PlainFormat::Workbook => format.public_name(),
+        PlainFormat::Push => "none",
     }
 }
 
 /// A file's media type.
 pub(super) const fn media_type(format: ExportFormat) -> &'static str {
-    match format {
-        ExportFormat::Csv => "text/csv; charset=utf-8; header=present",
-        ExportFormat::Lines => "application/jsonl; charset=utf-8",
-        ExportFormat::Workbook | ExportFormat::DatedWorkbook => {
+    match format.plain() {
+        PlainFormat::Csv => "text/csv; charset=utf-8; header=present",
+        PlainFormat::Lines => "application/jsonl; charset=utf-8",
+        PlainFormat::Workbook => {
             "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
         }
-        ExportFormat::Push => "application/octet-stream",
+        PlainFormat::Push => "application/octet-stream",
     }
 }
 

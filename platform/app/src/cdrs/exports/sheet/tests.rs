@@ -5,8 +5,14 @@ use std::path::Path;
 use yunling_domain::Micros;
 use yunling_domain::cdr::{CdrFacts, CdrLegFacts};
 
-const FORMATS: [ExportFormat; 4] =
-    [ExportFormat::Csv, ExportFormat::Lines, ExportFormat::Workbook, ExportFormat::DatedWorkbook];
+const FORMATS: [ExportFormat; 6] = [
+    ExportFormat::Csv,
+    ExportFormat::CsvEn,
+    ExportFormat::Lines,
+    ExportFormat::Workbook,
+    ExportFormat::DatedWorkbook,
+    ExportFormat::WorkbookZh,
+];
 
 fn record(n: u32) -> CdrObject {
     let (conversation, call) = (format!("CV{n}"), format!("CA{n}"));
@@ -189,4 +195,20 @@ fn times_are_date_cells_only_on_request() {
         panic!("expected a date cell");
     };
     assert!((date.as_f64() - (46_350.0 + 14.0 / 24.0)).abs() < 1e-6, "{date:?}");
+}
+
+#[test]
+fn a_localised_workbook_has_headers_dates_and_names() {
+    use calamine::{Data, Reader, Xlsx};
+
+    let file = std::io::Cursor::new(written(ExportFormat::WorkbookZh, Some(2)));
+    let sheet = Xlsx::new(file).unwrap().worksheet_range("CDR 1").unwrap();
+    let cell = |row, column| sheet.get_value((row, column)).unwrap().clone();
+    assert!(matches!(cell(10, 0), Data::DateTime(_)), "{:?}", cell(10, 0));
+    assert_eq!(cell(10, 5), Data::Float(9.0));
+    for (row, column, text) in
+        [(0, 0, "开始时间"), (10, 1, "语音通知"), (10, 2, "01080001001"), (10, 7, "=\"订单\", <b>")]
+    {
+        assert_eq!(cell(row, column), Data::String(text.to_owned()));
+    }
 }

@@ -2,11 +2,11 @@
 //! worksheets where one is full. Texts are texts: nothing in them is ever taken for a formula.
 
 use super::Out;
-use super::columns::{NAMES, is_number, is_time, rows};
+use super::columns::{self, Layout};
 use super::zip::Zip;
-use chrono::NaiveDateTime;
 use serde::{Deserialize, Serialize};
 use std::io;
+use yunling_domain::Lang;
 use yunling_domain::cdr::CdrObject;
 
 /// Rows of a worksheet, its head among them; spreadsheets take no more.
@@ -57,18 +57,21 @@ pub(in crate::cdrs::exports) struct Workbook {
     rows: u32,
     #[serde(default)]
     times: Times,
+    #[serde(default)]
+    language: Option<Lang>,
 }
 
 impl Workbook {
-    pub(super) fn begin(out: &mut Out, times: Times) -> io::Result<Self> {
-        let mut workbook = Self { zip: Zip::default(), sheets: 0, rows: 0, times };
+    pub(super) fn begin(out: &mut Out, times: Times, language: Option<Lang>) -> io::Result<Self> {
+        let mut workbook = Self { zip: Zip::default(), sheets: 0, rows: 0, times, language };
         workbook.begin_sheet(out)?;
         Ok(workbook)
     }
 
     pub(super) fn write(&mut self, out: &mut Out, records: &[CdrObject]) -> io::Result<()> {
-        let mut text = String::new();
-        for row in records.iter().flat_map(rows) {
+        let (mut text, layout) = (String::new(), Layout::of(self.language));
+        let has_dates = self.times == Times::Dates;
+        for row in records.iter().flat_map(|record| layout.rows(record)) {
             let is_full = self.rows >= MAX_ROWS
                 || self.zip.plain() as usize + text.len() >= MAX_BYTES as usize;
             if is_full {
@@ -77,7 +80,7 @@ impl Workbook {
                 self.end_sheet(out)?;
                 self.begin_sheet(out)?;
             }
-            push_row(&mut text, &row, is_number, self.times);
+            push_row(&mut text, &row, |n| layout.is_number(n), |n| has_dates && layout.is_time(n));
             self.rows += 1;
         }
         if text.is_empty() { Ok(()) } else { self.zip.write(out, text.as_bytes()) }
@@ -99,10 +102,12 @@ impl Workbook {
         self.rows = 1;
         self.zip.begin(out, &format!("xl/worksheets/sheet{}.xml", self.sheets))?;
         let mut text = format!("{HEAD}<worksheet xmlns=\"{MAIN}\">");
+        let layout = Layout::of(self.language);
         if self.times == Times::Dates {
             // A date in a column of the default width is shown as ####.
             text.push_str("<cols>");
-            for n in (1..=NAMES.len()).filter(|n| is_time(n - 1)) {
+            let is_wide = |n: &usize| self.language.is_some() || layout.is_time(n - 1);
+            for n in (1..=layout.headers.len()).filter(is_wide) {
                 text.push_str(&format!(
                     "<col min=\"{n}\" max=\"{n}\" width=\"20\" customWidth=\"1\"/>"
                 ));
@@ -110,7 +115,7 @@ impl Workbook {
             text.push_str("</cols>");
         }
         text.push_str("<sheetData>");
-        push_row(&mut text, &NAMES, |_| false, Times::Text);
+        push_row(&mut text, &layout.headers, |_| false, |_| false);
         self.zip.write(out, text.as_bytes())
     }
 
@@ -184,13 +189,17 @@ impl Workbook {
     }
 }
 
-fn push_row(to: &mut String, fields: &[&str], is_number: impl Fn(usize) -> bool, times: Times) {
+fn push_row(
+    to: &mut String,
+    fields: &[&str],
+    is_number: impl Fn(usize) -> bool,
+    is_date: impl Fn(usize) -> bool,
+) {
     to.push_str("<row>");
     for (column, field) in fields.iter().enumerate() {
         if field.is_empty() {
             to.push_str("<c/>");
-        } else if times == Times::Dates
-            && is_time(column)
+        } else if is_date(column)
             && let Some(days) = serial_date(field)
         {
             to.push_str(&format!("<c s=\"1\"><v>{days}</v></c>"));
@@ -209,7 +218,7 @@ fn push_row(to: &mut String, fields: &[&str], is_number: impl Fn(usize) -> bool,
 
 /// A 14-digit local time in days, as spreadsheets store dates.
 fn serial_date(stamp: &str) -> Option<f64> {
-    let time = NaiveDateTime::parse_from_str(stamp, "%Y%m%d%H%M%S").ok()?;
+    let time = columns::time(stamp)?;
     Some(UNIX_EPOCH_DAY + time.and_utc().timestamp() as f64 / 86_400.0)
 }
 
@@ -273,7 +282,7 @@ mod tests {
     #[test]
     fn only_digits_are_numbers() {
         let mut to = String::new();
-        push_row(&mut to, &["7", "x", ""], |_| true, Times::Text);
+        push_row(&mut to, &["7", "x", ""], |_| true, |_| false);
         let text = "<c t=\"inlineStr\"><is><t xml:space=\"preserve\">x</t></is></c>";
         assert_eq!(to, format!("<row><c><v>7</v></c>{text}<c/></row>"));
     }

@@ -1,0 +1,67 @@
+//! A test event for one of an application's callback URLs.
+
+use super::urls;
+use crate::auth::{Granted, ResendDeliveries};
+use crate::secrets::WebhookSecret;
+use crate::{App, AppError};
+use serde_json::json;
+use yunling_domain::ApplicationId;
+use yunling_domain::error_code::{BAD_PARAMETER, NOT_FOUND};
+use yunling_store::Lane;
+use yunling_store::audit::{self, AuditEntry};
+use yunling_store::deliveries::UrlSource;
+
+/// An event that is ready to be sent.
+#[derive(Debug)]
+pub struct TestEvent {
+    /// The application's saved URL.
+    pub url: String,
+    /// The `webhook-id`.
+    pub id: String,
+    /// The JSON body.
+    pub body: String,
+    /// The application's signing secrets.
+    pub secrets: Vec<WebhookSecret>,
+}
+
+/// Composes the event and audits the request.
+///
+/// # Errors
+/// `NOT_FOUND` for an unknown application; `BAD_PARAMETER` if it has no such URL.
+pub async fn prepare(
+    app: &App,
+    caller: &Granted<ResendDeliveries>,
+    id: &ApplicationId,
+    source: UrlSource,
+) -> Result<TestEvent, AppError> {
+    let (account, directory) = (caller.account(), app.directory());
+    let application = directory.application(account, id).ok_or_else(|| {
+        AppError::new(NOT_FOUND).with_detail("the account has no such application")
+    })?;
+    let field = source.as_str();
+    let url = urls::of_application(application, source).ok_or_else(|| {
+        AppError::field(BAD_PARAMETER, "target", format!("the application has no {field}"))
+    })?;
+    let mut random = [0; 12];
+    app.random().fill(&mut random);
+    let body = json!({ "type": "test", "accountSid": account, "appSid": id, "target": field });
+    let event = TestEvent {
+        url: url.to_owned(),
+        id: format!("msg_test_{}", hex::encode(random)),
+        body: body.to_string(),
+        secrets: application.webhook_secrets.clone(),
+    };
+    let entry = AuditEntry {
+        at: app.clock().now(),
+        account: account.clone(),
+        who: caller.who().to_owned(),
+        action: "delivery.test".to_owned(),
+        object: format!("application/{id}"),
+        detail: json!({ "target": field }),
+    };
+    app.store()
+        .writer()
+        .write(Lane::Live, move |tx| Box::pin(async move { audit::append(tx, &entry).await }))
+        .await?;
+    Ok(event)
+}

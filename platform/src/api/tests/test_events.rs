@@ -1,0 +1,137 @@
+//! Test events, and warnings about URLs that callbacks may not reach.
+
+use poem::http::{HeaderMap, Method, StatusCode};
+use poem::listener::{Acceptor as _, Listener as _, TcpListener};
+use poem::{Request, Response, Server, endpoint};
+use serde_json::json;
+use std::sync::Arc;
+use tokio::sync::{Notify, mpsc};
+use yunling_workers::signature;
+
+use super::world::{ACCOUNT, APPID, Got, TOKEN, World, basic};
+
+const OPEN: &str = "callbacks: { allow: [127.0.0.0/8] }\n";
+
+/// Responds with 200 at `/ok`, with 200 after `release` at `/slow`, and with 404 elsewhere.
+pub(super) struct Receiver {
+    port: u16,
+    requests: mpsc::Receiver<(HeaderMap, String)>,
+    release: Arc<Notify>,
+}
+
+impl Receiver {
+    pub(super) async fn start() -> Self {
+        let acceptor = TcpListener::bind("127.0.0.1:0").into_acceptor().await.unwrap();
+        let port = acceptor.local_addr()[0].as_socket_addr().unwrap().port();
+        let (sender, requests) = mpsc::channel(8);
+        let release = Arc::new(Notify::new());
+        let released = Arc::clone(&release);
+        let respond = endpoint::make(move |mut request: Request| {
+            let (sender, released) = (sender.clone(), Arc::clone(&released));
+            async move {
+                let body = request.take_body().into_string().await.unwrap();
+                sender.send((request.headers().clone(), body)).await.unwrap();
+                match request.uri().path() {
+                    "/ok" => {}
+                    "/slow" => released.notified().await,
+                    _ => return Response::builder().status(StatusCode::NOT_FOUND).body("no route"),
+                }
+                Response::builder().body("thanks")
+            }
+        });
+        tokio::spawn(Server::new_with_acceptor(acceptor).run(respond));
+        Self { port, requests, release }
+    }
+
+    pub(super) fn url(&self, path: &str) -> String {
+        format!("http://127.0.0.1:{}/{path}", self.port)
+    }
+}
+
+/// Sets the sample application's `notice_url`.
+pub(super) async fn save_url(world: &World, url: &str, query: &str) -> Got {
+    let path = format!("/api/v1/applications/{APPID}");
+    let mut document = world.read(&path).await.body["document"].take();
+    document["notice_url"] = json!(url);
+    let got =
+        world.ask(Method::PUT, &format!("{path}{query}"), &basic(ACCOUNT, TOKEN), document).await;
+    assert_eq!(got.status, StatusCode::OK, "{}", got.text);
+    got
+}
+
+async fn send(world: &World, target: &str) -> Got {
+    let path = format!("/api/v1/applications/{APPID}/test-event");
+    world.ask(Method::POST, &path, &basic(ACCOUNT, TOKEN), json!({ "target": target })).await
+}
+
+#[tokio::test]
+async fn a_test_event_is_signed_and_shows_the_response() {
+    let (world, mut receiver) = (World::open_with(OPEN).await, Receiver::start().await);
+    assert_eq!(save_url(&world, &receiver.url("ok"), "").await.body.get("warnings"), None);
+    let got = send(&world, "notice_url").await.body;
+    assert_eq!([&got["outcome"], &got["attempt"]["answerHead"]], ["delivered", "thanks"], "{got}");
+    let (headers, body) = receiver.requests.recv().await.unwrap();
+    let header = |name: &str| headers[name].to_str().unwrap();
+    assert_eq!([&got["id"], &got["body"]], [header("webhook-id"), body.as_str()]);
+    signature::verify(
+        &"whsec_MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3".parse().unwrap(),
+        header("webhook-id"),
+        header("webhook-timestamp"),
+        header("webhook-signature"),
+        body.as_bytes(),
+        world.app.clock().now(),
+    )
+    .unwrap();
+
+    save_url(&world, &receiver.url("wrong"), "").await;
+    let got = send(&world, "notice_url").await.body;
+    assert_eq!((&got["outcome"], &got["attempt"]["status"]), (&json!("rejected"), &json!(404)));
+    assert_eq!(world.read("/api/v1/callback-deliveries").await.body["deliveries"], json!([]));
+    assert!(world.read("/api/v1/audit").await.text.contains("delivery.test"));
+    for target in ["cdr_url", "elsewhere"] {
+        let got = send(&world, target).await;
+        assert_eq!((got.status, &got.body["field"]), (StatusCode::BAD_REQUEST, &json!("target")));
+    }
+}
+
+#[tokio::test]
+async fn an_account_sends_one_test_event_at_a_time() {
+    let (world, mut receiver) = (World::open_with(OPEN).await, Receiver::start().await);
+    save_url(&world, &receiver.url("slow"), "").await;
+    let meanwhile = async {
+        receiver.requests.recv().await.unwrap();
+        let second = send(&world, "notice_url").await;
+        receiver.release.notify_one();
+        second
+    };
+    let (first, second) = tokio::join!(send(&world, "notice_url"), meanwhile);
+    assert_eq!(
+        [&first.body["outcome"], &second.body["code"]],
+        ["delivered", "too_many_test_events"]
+    );
+}
+
+#[tokio::test]
+async fn a_blocked_url_is_saved_with_a_warning_and_gets_no_test_event() {
+    let (world, mut receiver) = (World::open().await, Receiver::start().await);
+    for url in [receiver.url("ok"), receiver.url("ok").replace("127.0.0.1", "localhost")] {
+        for query in ["?plan=true", ""] {
+            let got = save_url(&world, &url, query).await;
+            let warning = got.body["warnings"][0].as_str().unwrap_or_default();
+            assert!(warning.starts_with("notice_url: callbacks will be blocked"), "{}", got.text);
+        }
+        assert_eq!(send(&world, "notice_url").await.body["outcome"], "blocked", "{url}");
+    }
+    assert!(receiver.requests.try_recv().is_err());
+
+    let campaign = json!({
+        "name": "spring", "appid": APPID, "finishedUrl": receiver.url("ok"),
+        "contents": [{ "type": "voice", "content": "prompt1.wav" }],
+    });
+    let own = basic(ACCOUNT, TOKEN);
+    let headers = [("authorization", own.as_bytes()), ("accept-language", &b"zh-CN"[..])];
+    let got =
+        world.send(Method::POST, "/api/v1/campaigns", &headers, campaign.to_string().into()).await;
+    let warning = got.body["warnings"][0].as_str().unwrap_or_default();
+    assert!(warning.starts_with("finishedUrl：127.0.0.1 不是公网地址"), "{}", got.text);
+}
