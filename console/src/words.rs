@@ -67,6 +67,34 @@ pub fn scope(scope: &str) -> &str {
     }
 }
 
+/// A policy or campaign rule that delays or blocks a call.
+pub fn call_rule(name: &str) -> &str {
+    match name {
+        "emergency" => t("紧急号码", "Emergency number"),
+        "caller_id_owned" => t("显示号码不属于本账号", "Caller ID not in this account"),
+        "caller_id_for_application" => t("应用无权使用显示号码", "Caller ID not allowed"),
+        "caller_id_default" => t("没有可用的显示号码", "No available caller ID"),
+        "destination_class" => t("号码类型未开通", "Destination not enabled"),
+        "do_not_call" => t("在免打扰名单中", "On the do-not-call list"),
+        "callee_cap" => t("已达被叫频次上限", "Callee limit reached"),
+        "trunk_configured" => t("显示号码未配置线路", "Caller ID has no trunk"),
+        "route_trunks" => t("路由中没有可用线路", "No trunk on the route"),
+        "trunks_down" => t("线路均已中断", "All trunks down"),
+        "passed" => t("规则校验通过", "Policy check passed"),
+        "schedule_over" => t("任务已到结束时间", "Campaign ended"),
+        "not_started" => t("任务尚未开始", "Campaign not started"),
+        "retry_pause" => t("等待重呼", "Waiting to retry"),
+        "day_cap" => t("已达每日上限", "Daily limit reached"),
+        "week_cap" => t("已达每周上限", "Weekly limit reached"),
+        "calling_window" => t("不在呼叫时段内", "Outside calling hours"),
+        "caller_ids_rest" => t("显示号码均在冷却中", "All caller IDs cooling down"),
+        "queue_max_wait" => t("等待线路超时", "Timed out waiting for a line"),
+        "campaign_paused" => t("任务已暂停", "Campaign paused"),
+        "campaign_cancelled" => t("任务已取消", "Campaign cancelled"),
+        other => other,
+    }
+}
+
 /// A limit or a usual value.
 pub fn rule(name: &str) -> &str {
     match name {

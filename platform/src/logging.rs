@@ -34,7 +34,7 @@ pub(crate) fn start_with(log: &Log, traces: Option<Traces>) -> anyhow::Result<Op
         // (github.com/tokio-rs/tracing/issues/2519).
         None => (Registry::default().with(filter).with(lines(log)).try_init(), None),
     };
-    begun.map_err(|error| anyhow::anyhow!("cannot start the log: {error}"))?;
+    begun.map_err(|error| anyhow::anyhow!("cannot initialise logging: {error}"))?;
     Ok(export)
 }
 
@@ -42,7 +42,7 @@ pub(crate) fn start_with(log: &Log, traces: Option<Traces>) -> anyhow::Result<Op
 fn filter(log: &Log) -> anyhow::Result<EnvFilter> {
     let filter = std::env::var("YUNLING_LOG").unwrap_or_else(|_| log.filter.clone());
     EnvFilter::try_new(format!("{QUIET},{filter}"))
-        .with_context(|| format!("log.filter {filter:?} cannot be read: expected \"info\" or \"info,yunling_switch=debug\""))
+        .with_context(|| format!("invalid log.filter {filter:?}: expected \"info\" or \"info,yunling_switch=debug\""))
 }
 
 /// The lines of the log.

@@ -173,8 +173,8 @@ impl OidcClient<'_> {
     ) -> Result<RequestBuilder, AppError> {
         let id = &self.provider.client_id;
         let secret = self.provider.secret(&|name| std::env::var(name).ok()).map_err(|problem| {
-            tracing::error!(provider = %self.provider.name, %problem, "nobody can sign in by it");
-            AppError::new(PROVIDER_REFUSED).with_detail("its client_secret cannot be read here")
+            tracing::error!(provider = %self.provider.name, %problem, "sign-in with this provider is unavailable");
+            AppError::new(PROVIDER_REFUSED).with_detail("cannot read the provider's client_secret")
         })?;
         let mut form = Serializer::new(String::new());
         form.append_pair("grant_type", "authorization_code")
@@ -209,7 +209,7 @@ impl OidcClient<'_> {
         while let Some(part) = response.chunk().await.map_err(|error| failed(&error))? {
             body.extend_from_slice(&part);
             if body.len() > ANSWER_BYTES {
-                return Err(failed(&"its answer does not end"));
+                return Err(failed(&"the provider's response is too large"));
             }
         }
         let status = response.status();
@@ -222,7 +222,7 @@ impl OidcClient<'_> {
             return Err(refused(self.provider, &refusal.error, description));
         }
         if !status.is_success() {
-            return Err(failed(&format!("{} answered {status}", response.url())));
+            return Err(failed(&format!("{} returned {status}", response.url())));
         }
         serde_json::from_slice(&body).map_err(|error| failed(&error))
     }
@@ -234,10 +234,10 @@ pub(crate) fn refused(provider: &OidcProvider, error: &str, description: Option<
     let (error, error_description) = (clipped(error), clipped(description.unwrap_or_default()));
     tracing::warn!(provider = %provider.name, ?error, ?error_description, "a sign-in provider refused a request");
     AppError::new(PROVIDER_REFUSED)
-        .with_detail(format!("the provider answered {error:?}: {error_description:?}"))
+        .with_detail(format!("the provider returned {error:?}: {error_description:?}"))
 }
 
 fn unreachable(provider: &OidcProvider, error: &dyn std::fmt::Display) -> AppError {
-    tracing::warn!(provider = %provider.name, %error, "a sign-in provider did not answer as it should");
+    tracing::warn!(provider = %provider.name, %error, "unexpected response from a sign-in provider");
     AppError::new(PROVIDER_UNREACHABLE).with_detail(error.to_string())
 }

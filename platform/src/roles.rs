@@ -51,7 +51,7 @@ impl FromStr for Roles {
                 "workers" => roles.workers = true,
                 other => {
                     return Err(format!(
-                        "unknown role {other:?}: expected some of api, calls, workers, separated by commas"
+                        "unknown role {other:?}: expected a comma-separated list of api, calls and workers"
                     ));
                 }
             }

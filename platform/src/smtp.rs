@@ -27,7 +27,7 @@ impl Smtp {
     pub(crate) fn new(mail: &Mail, settings: &Settings) -> anyhow::Result<Self> {
         let email = mail.from.email.as_str().parse::<Address>();
         let name = mail.from.name.as_ref().map(ToString::to_string);
-        let from = Mailbox::new(name, email.context("mail.from: not an address for mail")?);
+        let from = Mailbox::new(name, email.context("mail.from: invalid email address")?);
         let mut url = mail
             .server(&|name| std::env::var(name).ok())
             .map_err(|problem| anyhow!("{problem}"))?;
@@ -59,13 +59,13 @@ impl Smtp {
     pub(crate) async fn sign_in(&self) -> Result<(), MailError> {
         match self.server.test_connection().await {
             Ok(true) => Ok(()),
-            Ok(false) => Err(MailError::Unavailable("it lets us in and then hangs up".to_owned())),
+            Ok(false) => Err(MailError::Unavailable("the server closed the connection after login".to_owned())),
             Err(error) => Err(fault(&error)),
         }
     }
 
     fn message(&self, letter: &Letter) -> anyhow::Result<Message> {
-        let to = letter.to.parse::<Address>().context("not an address for mail")?;
+        let to = letter.to.parse::<Address>().context("invalid email address")?;
         let id = format!("<{}@{}>", letter.id, self.from.email.domain());
         let message = Message::builder()
             .message_id(Some(id))

@@ -78,8 +78,7 @@ impl Vitals {
                 task,
                 why,
                 faults,
-                "a task that all calls need has failed, by a fault of the engine's or of its SIP \
-                 parser's: it is begun anew"
+                "an essential call engine task failed; restarting it"
             );
             metrics::counter!("switch_task_faults_total", "task" => task).increment(1);
             if faults > TOLERATED {

@@ -26,10 +26,10 @@ pub enum SignatureError {
     #[error("webhook-timestamp is not a number of seconds")]
     BadTimestamp,
     /// It was signed too long ago, or in the future.
-    #[error("webhook-timestamp is more than {TOLERANCE_S} s away")]
+    #[error("webhook-timestamp differs from the current time by more than {TOLERANCE_S} s")]
     OutsideTolerance,
     /// No signature fits.
-    #[error("no signature in webhook-signature fits")]
+    #[error("no signature in webhook-signature matches")]
     NoMatch,
 }
 

@@ -46,17 +46,25 @@ impl Failure {
         if answer.status_code == "0" {
             return Ok(answer);
         }
-        // What is wrong with a field begins with its name.
-        let detail = answer.error_detail.as_deref().unwrap_or_default();
-        let name = detail.split([':', ' ', '[', '.']).next().filter(|name| !name.is_empty());
+        let code = answer.error_code.unwrap_or(answer.status_code);
+        Err(Self::of_call(code, &answer.statusmsg, answer.error_detail))
+    }
+
+    /// A refusal of the published API. Its fixed English `message` is used only to find the field.
+    pub fn of_call(error_code: String, message: &str, detail: Option<String>) -> Self {
+        let path = message.strip_prefix("invalid ").or_else(|| message.strip_prefix("missing "));
+        let detail = detail.map(|detail| {
+            let rest = path.and_then(|path| detail.strip_prefix(&format!("{path}: ")));
+            rest.unwrap_or(&detail).to_owned()
+        });
         let problem = Problem {
-            field: name.map(str::to_owned),
-            title: answer.statusmsg,
-            detail: answer.error_detail,
-            error_code: answer.error_code.unwrap_or(answer.status_code),
+            field: path.and_then(|path| path.split(['[', '.']).next()).map(str::to_owned),
+            title: t("呼叫请求被拒绝", "Call request rejected").to_owned(),
+            detail,
+            error_code,
             ..Problem::default()
         };
-        Err(Self { problem, ..Self::default() })
+        Self { problem, ..Self::default() }
     }
 
     /// The row of the table of errors, for asking which it was.

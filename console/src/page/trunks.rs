@@ -93,7 +93,14 @@ pub fn one(name: &str) -> AnyView {
 fn draw(one: Trunk, trunk: Load<Trunk>) -> AnyView {
     let change = link(&format!("/trunk-documents/{}", one.name), "settings", t("设置", "Settings"));
     let actions = view! { {switch(&one, move |now| trunk.put(now))}{change} };
-    let why = one.why.clone().or_else(|| one.detail.clone());
+    let why = one.why.as_deref().map(|why| match why {
+        "not_registered" => t("SIP 注册失败", "SIP registration failed"),
+        "options_silent" => t("OPTIONS 探测无响应", "No response to OPTIONS"),
+        "calls_refused" => t("呼叫连续被拒绝", "Calls are being rejected"),
+        "calls_silent" => t("呼叫连续无响应", "No response to calls"),
+        other => other,
+    });
+    let why = why.map(str::to_owned).or_else(|| one.detail.clone());
     let registered = one.registration.clone().map(|registration| {
         let text = registration.text.unwrap_or_default();
         let tone = match registration.state.as_str() {

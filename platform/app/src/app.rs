@@ -65,7 +65,7 @@ pub enum AssembleError {
     /// The keys are not those under which the database's tokens are hashed and its secrets sealed;
     /// fault of the platform's operator.
     #[error(
-        "{file}: not the key file of this database, whose tokens and secrets were stored under the key {expected}: restore that file from the backup",
+        "{file} does not match this database, whose tokens and secrets use the key {expected}: restore the file from a backup",
         file = .file.display()
     )]
     ForeignKey {
@@ -244,7 +244,7 @@ impl App {
             version = fresh.version(),
             accounts = fresh.accounts().count(),
             trunks = fresh.trunks().count(),
-            "configuration read"
+            "configuration loaded"
         );
         let version = fresh.version();
         self.0.trunks.follow(&fresh, self.clock().now());
@@ -258,7 +258,7 @@ impl App {
     /// every second tries again.
     pub(crate) async fn follow(&self) {
         if let Err(error) = self.reload().await {
-            tracing::error!(%error, "the changed configuration is stored but not yet in force");
+            tracing::error!(%error, "the configuration was stored but is not active yet");
         }
     }
 

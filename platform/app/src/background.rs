@@ -8,7 +8,7 @@ const NICENESS: i32 = 10;
 
 /// The work panicked, or the system gives no more threads.
 #[derive(Debug, Clone, Copy, thiserror::Error)]
-#[error("work in the background was not done")]
+#[error("a background task failed")]
 pub(crate) struct Undone;
 
 /// Does `work` on a thread of its own: on those of the runtime it would have an equal share with whoever
@@ -28,7 +28,7 @@ pub(crate) async fn run<T: Send + 'static>(
     };
     let begun = std::thread::Builder::new().name("background".to_owned()).spawn(thread);
     begun.map_err(|error| {
-        tracing::error!(%error, "no thread for work in the background");
+        tracing::error!(%error, "failed to start a background thread");
         Undone
     })?;
     done.await.map_err(|_| Undone)
@@ -42,7 +42,7 @@ fn step_back() {
         return;
     }
     if let Err(error) = rustix::process::setpriority_process(None, NICENESS) {
-        tracing::debug!(%error, "work in the background has the priority of all other");
+        tracing::debug!(%error, "failed to lower the priority of background work");
     }
 }
 

@@ -100,7 +100,7 @@ impl From<StoreError> for AppError {
             _ => Self::new(INTERNAL),
         };
         if error.fault() == Fault::Platform {
-            tracing::error!(%error, "the database did not do what a use case needs");
+            tracing::error!(%error, "database operation failed");
         }
         refusal
     }

@@ -88,7 +88,7 @@ pub trait Objects: Send + Sync + 'static {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ObjectError {
     /// The bucket exists and has no such file, or the local file to upload is missing.
-    #[error("there is no such file")]
+    #[error("file not found")]
     NotFound,
     /// It cannot be reached, refuses the request, or has no such bucket.
     #[error("{0}")]

@@ -21,7 +21,7 @@ pub enum AudioError {
     NotWav,
     /// The file ends before its header or its data do.
     #[error(
-        "the {format} file is cut short: its {what} should have {declared} {unit}, {present} are there"
+        "the {format} file is truncated: its {what} should have {declared} {unit} but has {present}"
     )]
     Truncated {
         /// Of what format it is.
@@ -37,8 +37,7 @@ pub enum AudioError {
     },
     /// An Ogg file that stops before its stream ends.
     #[error(
-        "the {format} file is cut short: expected a last page that is marked as the end of its \
-         stream, found {found}"
+        "the {format} file is truncated: expected a final page with the end-of-stream flag, found {found}"
     )]
     NoEnd {
         /// Of what format it is.
@@ -56,12 +55,11 @@ pub enum AudioError {
     #[error("the WAV file has no {0:?} chunk")]
     NoChunk(&'static str),
     /// A header whose fields contradict each other.
-    #[error("the WAV header makes no sense: {0}")]
+    #[error("invalid WAV header: {0}")]
     BadHeader(&'static str),
     /// A coding of WAV that is not taken.
     #[error(
-        "unsupported coding {name}(WAV format {format}, {bits} bits): expected PCM of 8, 16, 24 or \
-         32 bits, float of 32 or 64 bits, A-law or µ-law",
+        "unsupported encoding {name}(WAV format {format}, {bits} bits): expected PCM of 8, 16, 24 or 32 bits, float of 32 or 64 bits, A-law or µ-law",
         name = coding_name(.format)
     )]
     UnsupportedCoding {
@@ -87,10 +85,10 @@ pub enum AudioError {
         why: String,
     },
     /// No sample at all.
-    #[error("the recording is empty")]
+    #[error("the audio is empty")]
     Empty,
     /// Longer than is taken.
-    #[error("the recording lasts at least {at_least_s} s: expected at most {limit_s} s")]
+    #[error("the audio is at least {at_least_s} s long: expected at most {limit_s} s")]
     TooLong {
         /// Its duration as far as it was looked at, rounded up to seconds.
         at_least_s: u64,

@@ -70,7 +70,7 @@ pub(crate) fn decode(
     // A decoder that panics was made to by this file: its sender's fault, and no reason to fall.
     let decoding = AssertUnwindSafe(|| decode_streams(format, bytes, limit_s, sink));
     catch_unwind(decoding)
-        .unwrap_or_else(|_| Err(damaged(format, 0, "it makes the decoder stumble")))
+        .unwrap_or_else(|_| Err(damaged(format, 0, "the decoder failed")))
 }
 
 /// The marker and the header of the STREAMINFO block (RFC 9639, section 8).
@@ -108,14 +108,14 @@ fn decode_streams(
     let Progress { shape, frames, left_out } = progress;
     let Some(shape) = shape else {
         return Err(if left_out > 0 {
-            damaged(format, 0, "nothing of it can be decoded")
+            damaged(format, 0, "no audio can be decoded")
         } else {
             AudioError::Empty
         });
     };
     let left_out_ms = left_out.saturating_mul(1000).div_ceil(shape.rate_hz.into());
     if left_out as f64 > frames as f64 * MOST_DAMAGE && left_out_ms > ENDS_MS {
-        let why = format!("{left_out_ms} ms of it cannot be decoded");
+        let why = format!("{left_out_ms} ms cannot be decoded");
         return Err(damaged(format, frames * 1000 / u64::from(shape.rate_hz), why));
     }
     Ok(Decoded { shape, left_out_ms })
@@ -171,7 +171,7 @@ impl<'a> Stream<'a> {
             if format == AudioFormat::Aac {
                 AudioError::Unsupported { found: "MP4 without AAC audio" }
             } else {
-                damaged(format, 0, "it has no audio")
+                damaged(format, 0, "there is no audio track")
             }
         };
         let track = reader.default_track(TrackType::Audio).ok_or_else(no_audio)?;
@@ -244,7 +244,7 @@ impl<'a> Stream<'a> {
             if audio.frames() == 0 {
                 empty += 1;
                 if empty > MOST_EMPTY_PACKETS {
-                    return Err(damaged(format, at_ms(frames, &shape), "it goes on without sound"));
+                    return Err(damaged(format, at_ms(frames, &shape), "the remaining data has no audio"));
                 }
                 continue;
             }
@@ -261,7 +261,7 @@ impl<'a> Stream<'a> {
                 }
             };
             if (rate_hz, channels) != (known.rate_hz, usize::from(known.channels)) {
-                let why = "its sample rate or its channels change on the way";
+                let why = "the sample rate or channel count changes";
                 return Err(damaged(format, at_ms(frames, &shape), why));
             }
             frames += audio.frames() as u64;

@@ -120,7 +120,7 @@ pub(crate) fn split(format: AudioFormat, file: &[u8]) -> Result<Vec<Part>, Audio
         (rest, skipped, in_sync) = (after, 0, true);
     }
     if runs.is_empty() {
-        let why = "it has no audio".to_owned();
+        let why = "there is no audio track".to_owned();
         return Err(AudioError::Damaged { format: format.name(), at_ms: 0, why });
     }
     Ok(runs.into_iter().map(Run::finish).collect())

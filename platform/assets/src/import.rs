@@ -143,30 +143,27 @@ impl fmt::Display for Warning {
         match self {
             Self::Clipped { ms } => write!(
                 f,
-                "the recording is distorted: it stands at full scale for {ms} ms; record it with \
-                 less gain"
+                "the audio is distorted: it is clipped for {ms} ms; record it with less gain"
             ),
-            Self::Silent => f.write_str("the recording is silent"),
+            Self::Silent => f.write_str("the audio is silent"),
             Self::LongSilence { before_ms, after_ms } => write!(
                 f,
-                "the recording is silent for {before_ms} ms before the sound and {after_ms} ms \
-                 after it; callees hear that silence"
+                "the audio has {before_ms} ms of leading and {after_ms} ms of trailing silence, which callees will hear"
             ),
             Self::Mixed { channels } => {
-                write!(f, "its {channels} channels were mixed to one: the telephone is mono")
+                write!(f, "{channels} channels were mixed down to mono")
             }
             Self::Cancelled => f.write_str(
-                "its channels cancel each other: turn the phase of one, or send one channel only",
+                "the channels cancel each other out: invert the phase of one, or upload a single channel",
             ),
             Self::TooQuiet { lufs } => write!(
                 f,
-                "the recording is too quiet: raised by {MOST_GAIN_DB:.0} dB it has {lufs:.0} LUFS \
-                 instead of {TARGET_LUFS:.0}; record it with more gain"
+                "the audio is too quiet: after {MOST_GAIN_DB:.0} dB of gain it reaches {lufs:.0} LUFS instead of {TARGET_LUFS:.0}; record it with more gain"
             ),
             Self::Limited { db } => {
-                write!(f, "single peaks were held down, by up to {db:.0} dB, to make room")
+                write!(f, "peaks were limited by up to {db:.0} dB")
             }
-            Self::LeftOut { ms } => write!(f, "{ms} ms of the file are damaged and were left out"),
+            Self::LeftOut { ms } => write!(f, "{ms} ms of damaged audio were skipped"),
         }
     }
 }

@@ -19,8 +19,8 @@ const ENDS_STREAM: u8 = 4;
 pub(crate) fn check(format: AudioFormat, bytes: &[u8]) -> Result<(), AudioError> {
     let found = match last_page(bytes) {
         None => "none",
-        Some(page) if length(page).is_none_or(|length| length > page.len()) => "half of one",
-        Some(page) if page[5] & ENDS_STREAM == 0 => "one without that mark",
+        Some(page) if length(page).is_none_or(|length| length > page.len()) => "a partial page",
+        Some(page) if page[5] & ENDS_STREAM == 0 => "a page without that flag",
         Some(_) => return Ok(()),
     };
     Err(AudioError::NoEnd { format: format.name(), found })
@@ -57,10 +57,10 @@ mod tests {
             ("ended by a page without sound", [&first[..], &without_sound].concat(), None),
             ("with a tag behind it", [&whole[..], b"TAG and so on"].concat(), None),
             ("two streams", [&whole[..], &whole].concat(), None),
-            ("the second one cut", [&whole[..], &first].concat(), Some("one without that mark")),
-            ("cut between pages", [&first[..], &middle].concat(), Some("one without that mark")),
-            ("cut by a byte", whole[..whole.len() - 1].to_vec(), Some("half of one")),
-            ("cut in a head", [&first[..], &last[..20]].concat(), Some("half of one")),
+            ("the second one cut", [&whole[..], &first].concat(), Some("a page without that flag")),
+            ("cut between pages", [&first[..], &middle].concat(), Some("a page without that flag")),
+            ("cut by a byte", whole[..whole.len() - 1].to_vec(), Some("a partial page")),
+            ("cut in a head", [&first[..], &last[..20]].concat(), Some("a partial page")),
         ];
         for (what, file, found) in cases {
             let expected = match found {

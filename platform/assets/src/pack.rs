@@ -111,7 +111,7 @@ impl Pack {
             for (name, recording) in &fallback.phrases {
                 if !phrases.contains_key(name) {
                     loader.missing.retain(|missing| missing != &format!("phrase {name}"));
-                    loader.warnings.push(format!("phrase {name} is the default pack's"));
+                    loader.warnings.push(format!("phrase {name} comes from the default pack"));
                     phrases.insert(name.clone(), recording.clone());
                 }
             }
@@ -144,7 +144,7 @@ fn read_manifest(source: &Source, lang: Lang) -> Result<Manifest, PackError> {
     let bytes = source
         .read("manifest.json")
         .map_err(|error| refused(error.to_string()))?
-        .ok_or_else(|| refused("there is none".to_owned()))?;
+        .ok_or_else(|| refused("file not found".to_owned()))?;
     let manifest: Manifest =
         serde_json::from_slice(&bytes).map_err(|error| refused(error.to_string()))?;
     for (field, found, expected) in [

@@ -11,7 +11,7 @@ use crate::source::Source;
 #[derive(Debug, thiserror::Error)]
 pub enum PackError {
     /// The operator's folder cannot be looked at.
-    #[error("cannot read the folder of prompt packs {folder}: {reason}")]
+    #[error("cannot read the prompt pack folder {folder}: {reason}")]
     Folder {
         /// The folder.
         folder: PathBuf,

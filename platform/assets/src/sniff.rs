@@ -66,7 +66,7 @@ pub(crate) fn sniff(bytes: &[u8]) -> Result<AudioFormat, AudioError> {
         return match bytes.get(8..12) {
             Some(b"WAVE") | None => Ok(AudioFormat::Wav),
             Some(b"AVI ") => unsupported("AVI video"),
-            Some(_) => unsupported("a RIFF file that is no WAV"),
+            Some(_) => unsupported("a RIFF file other than WAV"),
         };
     }
     if bytes.starts_with(b"OggS") {
@@ -85,8 +85,8 @@ pub(crate) fn sniff(bytes: &[u8]) -> Result<AudioFormat, AudioError> {
         Some(found) => found,
         // Cover art may make the tag longer than what was sent of the file.
         None if bytes.starts_with(b"ID3") => Ok(AudioFormat::Mp3),
-        None if is_text(bytes) => unsupported("a text"),
-        None => unsupported("of no known format"),
+        None if is_text(bytes) => unsupported("a text file"),
+        None => unsupported("in an unknown format"),
     }
 }
 
@@ -101,7 +101,7 @@ fn ogg(bytes: &[u8]) -> Result<AudioFormat, AudioError> {
         packet if packet.starts_with(b"OpusHead") => unsupported("Opus in Ogg"),
         packet if packet.starts_with(b"Speex") => unsupported("Speex in Ogg"),
         packet if packet.starts_with(b"\x80theora") => unsupported("Theora video in Ogg"),
-        _ => unsupported("an Ogg file without a stream that is known"),
+        _ => unsupported("an Ogg file with no supported stream"),
     }
 }
 
@@ -131,8 +131,8 @@ fn mpeg(bytes: &[u8]) -> Option<Result<AudioFormat, AudioError>> {
     match (head >> 1) & 3 {
         0b01 => Some(Ok(AudioFormat::Mp3)),
         0b00 if head & 0xF0 == 0xF0 => Some(Ok(AudioFormat::Aac)),
-        0b10 => unsupported("MPEG audio of layer II"),
-        0b11 => unsupported("MPEG audio of layer I"),
+        0b10 => unsupported("MPEG Layer II audio"),
+        0b11 => unsupported("MPEG Layer I audio"),
         _ => None,
     }
 }
@@ -164,16 +164,16 @@ mod tests {
             (ogg(b"\x01vorbis"), Ok(AudioFormat::OggVorbis)),
             (ogg(b"\x7FFLAC\x01"), Ok(AudioFormat::Flac)),
             (ogg(b"OpusHead"), Err("Opus in Ogg")),
-            (b"OggS".to_vec(), Err("an Ogg file without a stream that is known")),
+            (b"OggS".to_vec(), Err("an Ogg file with no supported stream")),
             (b"fLaC\0".to_vec(), Ok(AudioFormat::Flac)),
             (vec![0xFF, 0xFB, 0x90, 0], Ok(AudioFormat::Mp3)),
             (tagged(&[0, 0, 0xFF, 0xF3, 0x40]), Ok(AudioFormat::Mp3)),
             (tagged(&[0xFF, 0xF1, 0x50]), Ok(AudioFormat::Aac)),
-            (vec![0xFF, 0xFD, 0x90, 0], Err("MPEG audio of layer II")),
+            (vec![0xFF, 0xFD, 0x90, 0], Err("MPEG Layer II audio")),
             (b"\0\0\0\x20ftypM4A ".to_vec(), Ok(AudioFormat::Aac)),
             (b"<!DOCTYPE html>".to_vec(), Err("a text")),
             ("喂".repeat(200).into_bytes(), Err("a text")),
-            (vec![7; 300], Err("of no known format")),
+            (vec![7; 300], Err("in an unknown format")),
         ];
         for (bytes, expected) in cases {
             let expected = expected.map_err(|found| AudioError::Unsupported { found });

@@ -20,7 +20,7 @@ pub enum Piece {
 
 /// A token that the pack does not have, which means that the reading is of another language.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("the {lang} pack has no unit {token}: the reading is of another language")]
+#[error("the {lang} pack has no unit {token}: the text is in another language")]
 pub struct UnknownToken {
     /// The pack's language.
     pub lang: Lang,

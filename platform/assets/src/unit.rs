@@ -44,16 +44,16 @@ pub(crate) fn load(source: &Source, name: &str, entry: &FileEntry) -> Found {
     let mut warnings = Vec::new();
     let clipped_ms = clipped_ms(&audio.samples, audio.rate_hz);
     if clipped_ms > 0 {
-        warnings.push(format!("{file}: at full scale for {clipped_ms} ms"));
+        warnings.push(format!("{file}: clipped for {clipped_ms} ms"));
     }
     let samples = trimmed(&to_telephone_rate(audio.samples, audio.rate_hz));
     if samples.len() < TELEPHONE_RATE_HZ as usize / 50 {
-        return Found::Faulty(format!("{file}: the recording is silent"));
+        return Found::Faulty(format!("{file}: the audio is silent"));
     }
     let level = active_dbfs(&samples);
     if (level - TARGET_DBFS).abs() > TOLERANCE_DB {
         warnings.push(format!(
-            "{file}: its level is {level:.1} dBFS, expected {TARGET_DBFS:.0} ± {TOLERANCE_DB:.0}"
+            "{file}: the level is {level:.1} dBFS, expected {TARGET_DBFS:.0} ± {TOLERANCE_DB:.0}"
         ));
     }
     Found::Taken(Encoded::from_samples(name, &to_i16(&samples)), warnings)

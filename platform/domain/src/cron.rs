@@ -55,7 +55,7 @@ pub enum BadCron {
     Fields(usize),
     /// A malformed or out-of-range field.
     #[error(
-        "{field}: expected {range}; {found:?} is out of range or not of the form *, 5, 1-5 (the smaller one first), */2 or a list of these"
+        "{field}: expected {range}; {found:?} is out of range or not of the form *, 5, 1-5 (ascending), */2 or a list of these"
     )]
     Field {
         /// The field's name.
@@ -195,7 +195,7 @@ mod tests {
             ("* * 0 * *", "day of the month: expected 1 to 31"),
             ("* * * 13 *", "month: expected 1 to 12"),
             ("* * * * 8", "day of the week: expected 0 to 7"),
-            ("5-1 * * * *", "smaller one first"),
+            ("5-1 * * * *", "ascending"),
             ("*/0 * * * *", "not of the form"),
             ("a * * * *", "not of the form"),
             ("-1 * * * *", "not of the form"),

@@ -160,37 +160,37 @@ impl Rule {
     pub const fn zh(self) -> &'static str {
         match self {
             Self::Emergency => "紧急号码一律不呼叫",
-            Self::CallerIdOwned => "指定的显号不属于该账号",
-            Self::CallerIdForApplication => "指定的显号未对该应用开放",
-            Self::CallerIdDefault => "该应用没有可用的显号",
+            Self::CallerIdOwned => "指定的显示号码不属于该账号",
+            Self::CallerIdForApplication => "指定的显示号码未对该应用开放",
+            Self::CallerIdDefault => "该应用没有可用的显示号码",
             Self::DestinationClass => "此类目的号码未开通",
             Self::DoNotCall => "号码在该账号的免打扰名单中",
             Self::CalleeCap => "该号码当日或本周的呼叫次数已达账号上限",
-            Self::TrunkConfigured => "显号没有配置线路",
-            Self::RouteTrunks => "被叫号码的路由中没有该显号可用的线路",
-            Self::TrunksDown => "所有可用线路均已中断或正在摘除",
-            Self::Passed => "通过全部规则",
+            Self::TrunkConfigured => "显示号码没有配置线路",
+            Self::RouteTrunks => "被叫号码的路由中没有该显示号码可用的线路",
+            Self::TrunksDown => "所有可用线路均已中断或停止新呼叫",
+            Self::Passed => "规则校验通过",
         }
     }
 
     /// What it did, in English.
     pub const fn en(self) -> &'static str {
         match self {
-            Self::Emergency => "Emergency numbers are never called",
-            Self::CallerIdOwned => "The caller ID asked for is not the account's",
-            Self::CallerIdForApplication => "The application may not show the caller ID asked for",
-            Self::CallerIdDefault => "The application has no caller ID that it may show",
-            Self::DestinationClass => "Destinations of this class are not open",
+            Self::Emergency => "Emergency numbers cannot be called",
+            Self::CallerIdOwned => "The caller ID does not belong to the account",
+            Self::CallerIdForApplication => "The application is not allowed to use the caller ID",
+            Self::CallerIdDefault => "The application has no available caller ID",
+            Self::DestinationClass => "Calls to this destination class are not allowed",
             Self::DoNotCall => "The number is on the account's do-not-call list",
             Self::CalleeCap => {
-                "The number has had as many calls as the account allows for a day or a week"
+                "The number's daily or weekly call limit has been reached"
             }
             Self::TrunkConfigured => "The caller ID has no trunk",
             Self::RouteTrunks => {
-                "The route of the number called has no trunk that carries the caller ID"
+                "No trunk on the destination's route supports the caller ID"
             }
-            Self::TrunksDown => "Every trunk that may be used is down or being drained",
-            Self::Passed => "No rule had anything against it",
+            Self::TrunksDown => "All eligible trunks are down or draining",
+            Self::Passed => "Policy check passed",
         }
     }
 }

@@ -8,6 +8,8 @@ use poem_openapi::registry::{MetaHeader, MetaMediaType, MetaResponse, MetaRespon
 use poem_openapi::types::{ToJSON, Type};
 use yunling_app::AppError;
 
+use super::language::localized;
+
 /// Tells that the answer is an earlier request's.
 pub(in crate::api) const REPLAYED: HeaderName = HeaderName::from_static("idempotent-replayed");
 
@@ -59,11 +61,10 @@ impl<T: OfRefusal> Answer<T> {
 
 /// What exactly is wrong, with the field's name once.
 pub(in crate::api) fn detail(refusal: &AppError) -> String {
+    let detail = localized(&refusal.detail);
     match &refusal.field {
-        Some(field) if !refusal.detail.contains(field.as_str()) => {
-            format!("{field}: {}", refusal.detail)
-        }
-        _ => refusal.detail.clone(),
+        Some(field) if !detail.contains(field.as_str()) => format!("{field}: {detail}"),
+        _ => detail,
     }
 }
 

@@ -33,7 +33,7 @@ pub(super) async fn read_json(body: Body, limit_bytes: usize) -> Result<Vec<u8>,
     let bytes = read(body, limit_bytes).await?;
     if holds_nul(&bytes) {
         return Err(AppError::new(BAD_PARAMETER)
-            .with_detail("a text holds \\u0000: expected texts without that character"));
+            .with_detail("strings must not contain \\u0000"));
     }
     Ok(bytes)
 }
@@ -60,7 +60,7 @@ async fn read_within(
         Ok(bytes) => Ok(bytes.into()),
         Err(ReadBodyError::PayloadTooLarge) => Err(too_large(limit_bytes)),
         Err(error) => Err(AppError::new(MALFORMED_JSON)
-            .with_detail(format!("the body could not be read to its end: {error}"))),
+            .with_detail(format!("failed to read the request body: {error}"))),
     }
 }
 
@@ -75,7 +75,7 @@ fn patience(limit_bytes: usize) -> Duration {
 
 fn too_slow(patience: Duration) -> AppError {
     AppError::new(MALFORMED_JSON)
-        .with_detail(format!("the body did not come to its end within {} s", patience.as_secs()))
+        .with_detail(format!("the request body was not received within {} s", patience.as_secs()))
 }
 
 #[cfg(test)]
@@ -92,7 +92,7 @@ mod tests {
         let (body, patience) = (Body::from_async_read(receiver), Duration::from_millis(20));
         let refusal = read_within(body, REQUEST_BYTES, patience).await.unwrap_err();
         assert_eq!(refusal.code, MALFORMED_JSON);
-        assert!(refusal.detail.contains("did not come to its end within"), "{refusal}");
+        assert!(refusal.detail.contains("was not received within"), "{refusal}");
 
         let (mut sender, receiver) = duplex(64);
         sender.write_all(b"{}").await.unwrap();
@@ -103,7 +103,7 @@ mod tests {
             Err(io::Error::from(io::ErrorKind::ConnectionReset)),
         ]));
         let refusal = read(broken, REQUEST_BYTES).await.unwrap_err();
-        assert!(refusal.detail.contains("to its end"), "{refusal}");
+        assert!(refusal.detail.contains("failed to read"), "{refusal}");
     }
 
     #[test]

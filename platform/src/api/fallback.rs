@@ -41,7 +41,7 @@ impl<E: Endpoint> Endpoint for Answering<E> {
         let lang = problem_language(request.headers());
         if names_nul(&request) {
             let refusal = AppError::new(BAD_PARAMETER)
-                .with_detail("the address holds %00: expected one without that character");
+                .with_detail("the URL must not contain %00");
             return Ok(surface.failure(app.as_ref(), &id, lang, refusal));
         }
         match self.0.call(request).await {
@@ -114,7 +114,7 @@ fn refusal(error: &Error) -> AppError {
     } else if error.status().is_client_error() {
         AppError::new(BAD_PARAMETER).with_detail(error.to_string())
     } else {
-        tracing::error!(%error, "a request failed inside");
+        tracing::error!(%error, "internal error while handling a request");
         AppError::new(INTERNAL)
     }
 }

@@ -3,8 +3,27 @@
 use poem::http::HeaderMap;
 use poem::http::header::ACCEPT_LANGUAGE;
 use poem::{FromRequest, Request, RequestBody, Result};
-use yunling_domain::Lang;
 use yunling_domain::error_code::ErrorCode;
+use yunling_domain::{Lang, words};
+
+tokio::task_local! {
+    static REQUEST_LANGUAGE: Lang;
+}
+
+/// Runs a request's handling, in which [`localized`] translates into `lang`.
+pub(crate) fn in_language<F: Future>(lang: Lang, handling: F) -> impl Future<Output = F::Output> {
+    REQUEST_LANGUAGE.scope(lang, handling)
+}
+
+/// The current request's language. English outside a request, such as in a streamed body.
+pub(super) fn request_language() -> Lang {
+    REQUEST_LANGUAGE.try_with(|lang| *lang).unwrap_or(Lang::En)
+}
+
+/// Translates an English message into the current request's language.
+pub(super) fn localized(message: impl AsRef<str>) -> String {
+    words::translate(message.as_ref(), request_language())
+}
 
 /// Somebody who reads this language.
 pub(super) struct Reader(pub(super) Lang);

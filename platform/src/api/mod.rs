@@ -40,7 +40,7 @@ use yunling_app::{App, AppError};
 use yunling_domain::Lang;
 use yunling_domain::error_code::INTERNAL;
 
-pub(crate) use self::language::problem_language;
+pub(crate) use self::language::{in_language, problem_language};
 pub(crate) use self::operator::OperatorToken;
 pub(crate) use self::route_names::route_name;
 pub(crate) use self::spec::spec;

@@ -32,7 +32,7 @@ impl OperatorToken {
                 refuse_exposed(&path)?;
                 match text.trim() {
                     "" => {
-                        bail!("{shown} is empty: delete it, and the next start mints a new token")
+                        bail!("{shown} is empty: delete it, and the next start generates a new token")
                     }
                     token => Ok(Self::of(token)),
                 }
@@ -78,7 +78,7 @@ fn refuse_exposed(path: &Path) -> anyhow::Result<()> {
     use std::os::unix::fs::PermissionsExt as _;
     let mode = std::fs::metadata(path)?.permissions().mode() & 0o777;
     if mode & 0o077 != 0 {
-        bail!("{} can be read by others (mode {mode:o}): chmod 600 it", path.display());
+        bail!("{} is readable by other users (mode {mode:o}): run chmod 600 on it", path.display());
     }
     Ok(())
 }

@@ -64,7 +64,7 @@ impl Apply {
         for minted in answer["minted"].as_array().into_iter().flatten() {
             let word = |name: &str| minted[name].as_str().unwrap_or_default();
             println!(
-                "{} {}: {} {} (minted, shown once)",
+                "{} {}: {} {} (generated, shown once)",
                 word("kind"),
                 word("key"),
                 word("name"),
@@ -72,11 +72,11 @@ impl Apply {
             );
         }
         if answer["plan"]["problems"].as_array().is_some_and(|problems| !problems.is_empty()) {
-            bail!("nothing can be applied until what is marked ✗ is mended");
+            bail!("nothing was applied: fix the problems marked ✗");
         }
         if answer["conflicts"].as_bool() == Some(true) {
             bail!(
-                "some fields were changed on both sides and stay as they are stored; --force takes the files'"
+                "some fields were changed on both sides and keep their stored values; --force uses the files' values"
             );
         }
         Ok(())
@@ -138,17 +138,17 @@ async fn send(url: &str, token: &str, plan: bool, request: &Value) -> anyhow::Re
         .with_context(|| format!("{url} cannot be reached: is the server running? (--server)"))?;
     let status = answer.status();
     let body: Value =
-        answer.json().await.with_context(|| format!("{url} answered {status} without JSON"))?;
+        answer.json().await.with_context(|| format!("{url} returned {status} without JSON"))?;
     if status.is_success() {
         return Ok(body);
     }
     let detail = body["detail"].as_str().or(body["title"].as_str()).unwrap_or("no reason given");
-    bail!("{url} answered {status}: {detail}")
+    bail!("{url} returned {status}: {detail}")
 }
 
 /// Secrets travel in the clear inside the request: over TLS, or on this machine.
 fn check_server(url: &str) -> anyhow::Result<()> {
-    let parsed = url::Url::parse(url).with_context(|| format!("--server: {url:?} is no URL"))?;
+    let parsed = url::Url::parse(url).with_context(|| format!("--server: {url:?} is not a URL"))?;
     let on_this_machine = match parsed.host() {
         Some(url::Host::Domain(name)) => name == "localhost",
         Some(url::Host::Ipv4(ip)) => ip.is_loopback(),
@@ -158,7 +158,7 @@ fn check_server(url: &str) -> anyhow::Result<()> {
     match parsed.scheme() {
         "https" => Ok(()),
         "http" if on_this_machine => Ok(()),
-        "http" => bail!("--server: {url} would send secrets in the clear: expected https://"),
+        "http" => bail!("--server: {url} would send secrets unencrypted: expected https://"),
         _ => bail!("--server: expected an http or https URL, found {url}"),
     }
 }

@@ -36,8 +36,7 @@ impl Backup {
         let manifest = super::runtime()?.block_on(taken)?;
         if !manifest.left_out.is_empty() {
             eprintln!(
-                "not in it: {}. Keep them apart from this file, and put them into data_dir when you \
-                 restore: without secret.key every token and secret is void",
+                "not included: {}. Store them separately from this archive, and copy them into data_dir when you restore: without secret.key, no token or secret works",
                 manifest.left_out.join(", ")
             );
         }

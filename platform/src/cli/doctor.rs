@@ -25,7 +25,7 @@ impl Doctor {
         } else {
             print!("{}", report.text(self.lang.unwrap_or_else(of_locale)));
         }
-        anyhow::ensure!(report.is_well(), "something is wrong: see FAIL above");
+        anyhow::ensure!(report.is_well(), "some checks failed: see FAIL above");
         Ok(())
     }
 }

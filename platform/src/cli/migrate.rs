@@ -40,9 +40,9 @@ async fn plan(settings: &Settings) -> anyhow::Result<()> {
         let store = open(settings).await?;
         let pending = tables::pending(&store).await;
         store.close().await?;
-        println!("the job library's tables: {} changes pending", pending?);
+        println!("job tables: {} migrations pending", pending?);
     } else {
-        println!("the job library's tables are looked at after these");
+        println!("job tables are checked after these migrations");
     }
     Ok(())
 }

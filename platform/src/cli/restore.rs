@@ -41,24 +41,23 @@ impl Restore {
         let restored = super::runtime()?.block_on(restoring)?;
         let manifest = &restored.manifest;
         println!(
-            "restored node {} as release {} backed it up: {} files",
+            "restored node {} from a backup by release {}: {} files",
             manifest.node,
             manifest.release,
             manifest.entries.len()
         );
         if restored.held > 0 {
             println!(
-                "{} numbers waited for a line; they are closed as interrupted, because they may have \
-                 been called since",
+                "{} queued calls were closed as interrupted, because they may have been dialled since the backup",
                 restored.held
             );
         }
         for folder in &restored.aside {
-            println!("what was there before: {}", folder.display());
+            println!("previous data: {}", folder.display());
         }
         if restored.key_is_missing {
             println!(
-                "secret.key was not in the archive: put it into {} before you start the node",
+                "secret.key was not in the archive: copy it into {} before you start the node",
                 settings.data_dir.display()
             );
         }

@@ -80,7 +80,7 @@ async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
         () = node.lost.cancelled() => {}
     }
     systemd::notify("STOPPING=1");
-    tracing::info!(calls = node.live_calls(), "stopping: no new calls, the running ones may end");
+    tracing::info!(calls = node.live_calls(), "shutting down: waiting for active calls to end");
     node.stop(server).await;
     if let Some(server) = metrics_server {
         server.stop().await;
@@ -97,7 +97,7 @@ async fn bind(
         Ok(listener) => Ok(Some(listener)),
         // Nobody sends such a node requests: beside another on one machine it does without.
         Err(error) if !roles.api => {
-            tracing::warn!(error = format!("{error:#}"), "health and metrics are not served");
+            tracing::warn!(error = format!("{error:#}"), "failed to serve health and metrics");
             Ok(None)
         }
         Err(error) => Err(error),
@@ -117,7 +117,7 @@ pub(super) fn stop_signal() -> anyhow::Result<CancellationToken> {
                 _ = interrupt.recv() => {}
             }
             if stopped.is_cancelled() {
-                tracing::warn!("told twice to stop: leaving at once, the next start recovers");
+                tracing::warn!("second stop signal: exiting now; the next start recovers interrupted calls");
                 std::process::exit(1);
             }
             stopped.cancel();

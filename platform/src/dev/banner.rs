@@ -66,13 +66,13 @@ pub(crate) fn text(url: &str, lang: Lang) -> String {
             "account",
             "application",
             "webhook inbox",
-            "Paste one of these:",
-            "# a voice notice: answered, heard, confirmed with key 1",
+            "Try one of these:",
+            "# a voice notification: answered, played, confirmed with key 1",
             "# a busy callee: result 1, reason 2",
             "# click-to-call: two phones, connected and recorded, for 20 s",
             "# the call records",
-            "The callee's last two digits choose what happens: 00 answers · 01 presses 1 · 02 presses 2 · 10 busy · 11 never answers · 12 rejects · 13 unknown · 14 carrier failure · 16 hangs up · 18 answers after 8 s",
-            "Ctrl-C stops it",
+            "The callee's last two digits select the outcome: 00 answers · 01 presses 1 · 02 presses 2 · 10 busy · 11 never answers · 12 rejects · 13 unknown · 14 carrier failure · 16 hangs up · 18 answers after 8 s",
+            "Press Ctrl-C to stop",
         ),
     };
     let (crm, hotline) = match lang {

@@ -84,10 +84,7 @@ pub(crate) fn write(
 
 fn trunks_yaml(network: SocketAddr) -> String {
     format!(
-        "# Written anew at each start of `yunling dev`: the fake network's address.\n\
-         trunks:\n\
-         \x20 - {{ name: carrier-a, uri: \"sip:{network};transport=udp\", max_calls: 500, max_cps: 50, number_format: national,\n\
-         \x20     username: {TRUNK_USER}, password: {TRUNK_PASSWORD}, register: true }}\n"
+        "# Regenerated at each start of `yunling dev` with the simulated carrier's address.\ntrunks:\n\x20 - {{ name: carrier-a, uri: \"sip:{network};transport=udp\", max_calls: 500, max_cps: 50, number_format: national,\n\x20     username: {TRUNK_USER}, password: {TRUNK_PASSWORD}, register: true }}\n"
     )
 }
 

@@ -26,7 +26,7 @@ impl FakeNetwork {
     /// Starts it. What each handset hears is kept below `heard`.
     pub(crate) async fn start(heard: &Path) -> anyhow::Result<Self> {
         let address = free_port(5070)?;
-        let program = std::env::current_exe().context("cannot find our own program file")?;
+        let program = std::env::current_exe().context("cannot find the yunling executable")?;
         let mut child = Command::new(program)
             .arg("carrier-sim")
             .args(["--listen", &address.to_string()])
@@ -37,14 +37,14 @@ impl FakeNetwork {
             .stdout(Stdio::piped())
             .kill_on_drop(true)
             .spawn()
-            .context("cannot start the fake network")?;
+            .context("cannot start the simulated carrier")?;
         let stdout = child.stdout.take().expect("stdout was piped just above");
         let mut lines = BufReader::new(stdout).lines();
         let ready = tokio::time::timeout(READY_WITHIN, lines.next_line()).await;
         match ready {
             Ok(Ok(Some(_))) => {}
-            Ok(_) => bail!("the fake network ended before it was ready"),
-            Err(_) => bail!("the fake network was not ready within {READY_WITHIN:?}"),
+            Ok(_) => bail!("the simulated carrier exited before it was ready"),
+            Err(_) => bail!("the simulated carrier was not ready within {READY_WITHIN:?}"),
         }
         // Its later lines are of no interest, but a full pipe would stop it.
         tokio::spawn(async move { while let Ok(Some(_)) = lines.next_line().await {} });

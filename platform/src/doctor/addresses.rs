@@ -56,9 +56,9 @@ pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mu
                 name,
                 both!(
                     "对端会被告知 {ip}，无法应答",
-                    "peers would be told {ip}, where nobody can answer"
+                    "the advertised address {ip} is not reachable by peers"
                 ),
-                both!("在 {key} 写明对端可达的地址", "say in {key} where peers reach this machine"),
+                both!("在 {key} 写明对端可达的地址", "set {key} to the address at which peers reach this machine"),
             );
             continue;
         }
@@ -67,11 +67,11 @@ pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mu
             Some((trunk, far)) if reach < *far => {
                 let found = both!(
                     "对端被告知 {ip}，但线路 {trunk} 在其网络之外",
-                    "peers are told {ip}, and the trunk {trunk} lies beyond its network"
+                    "the advertised address is {ip}, but the trunk {trunk} is outside its network"
                 );
                 let advice = both!(
                     "经 NAT 时在 {key} 写公网地址；若有 SIP/RTP 网关或 VPN 可忽略",
-                    "behind a NAT, say the public address in {key}; with a gateway or a VPN in between this is fine"
+                    "behind NAT, set {key} to the public address; ignore this if a gateway or VPN is in between"
                 );
                 if reach == Reach::Loopback {
                     report.fail(name, found, advice);
@@ -79,7 +79,7 @@ pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mu
                     report.warn(name, found, advice);
                 }
             }
-            _ => report.ok(name, both!("对端被告知 {ip}", "peers are told {ip}")),
+            _ => report.ok(name, both!("对端被告知 {ip}", "the advertised address is {ip}")),
         }
     }
     let sip = told.first().map(|(_, _, ip)| *ip);
@@ -93,11 +93,11 @@ pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mu
             "address match",
             both!(
                 "信令地址 {sip} 与媒体地址 {rtp} 不在同类网络",
-                "signalling is told as {sip}, media as {rtp}: networks of different reach"
+                "signalling advertises {sip} and media {rtp}, which are in different kinds of network"
             ),
             both!(
                 "通常两者相同；检查 sip.public_address 与 rtp.public_address",
-                "usually both are the same; check sip.public_address and rtp.public_address"
+                "they are usually the same; check sip.public_address and rtp.public_address"
             ),
         );
     }

@@ -37,7 +37,7 @@ pub(super) async fn look(
             "callbacks",
             both!(
                 "另有 {left} 个回调地址未检查",
-                "{left} more callback addresses were not looked at"
+                "{left} more callback URLs were not checked"
             ),
         );
     }
@@ -65,7 +65,7 @@ async fn look_at(settings: &Settings, origin: &Url, report: &mut Report) -> Opti
                 both!("{host} 无法解析：{error}", "{host} cannot be resolved: {error}"),
                 both!(
                     "检查应用的回调地址和本机 DNS",
-                    "check the application's address, and this machine's name servers"
+                    "check the application's callback URL and this machine's DNS servers"
                 ),
             );
             return None;
@@ -79,7 +79,7 @@ async fn look_at(settings: &Settings, origin: &Url, report: &mut Report) -> Opti
             both!("{host}：{refusal}", "{host}: {refusal}"),
             both!(
                 "若确为内网接收方，把其网段加入 callbacks.allow",
-                "if the receiver is meant to be inside, add its range to callbacks.allow"
+                "if the receiver is on an internal network, add its range to callbacks.allow"
             ),
         );
         return None;
@@ -97,7 +97,7 @@ async fn look_at(settings: &Settings, origin: &Url, report: &mut Report) -> Opti
             let took = began.elapsed();
             report.ok(
                 name,
-                both!("{origin} 可达，{took:.0?}", "{origin} can be reached, {took:.0?}"),
+                both!("{origin} 可达，{took:.0?}", "{origin} is reachable, {took:.0?}"),
             );
             let tls = answer.extensions().get::<TlsInfo>();
             if let Some(certificate) = tls.and_then(TlsInfo::peer_certificate) {
@@ -113,8 +113,8 @@ async fn look_at(settings: &Settings, origin: &Url, report: &mut Report) -> Opti
             let why = if error.is_timeout() { "timeout".to_owned() } else { root(&error) };
             report.warn(
                 name,
-                both!("{origin} 连接不上：{why}", "{origin} cannot be connected to: {why}"),
-                both!("回调会重试约 3 天；请客户检查接收方、证书和防火墙", "callbacks are retried for about 3 days; have the customer check the receiver, its certificate and its firewall"),
+                both!("{origin} 连接不上：{why}", "cannot connect to {origin}: {why}"),
+                both!("回调会重试约 3 天；请客户检查接收方、证书和防火墙", "callbacks are retried for about 3 days; ask the customer to check the receiver, its certificate and its firewall"),
             );
             None
         }

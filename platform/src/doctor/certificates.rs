@@ -35,7 +35,7 @@ pub(super) fn look(settings: &Settings, report: &mut Report) {
     let read = fs::read_to_string(&files.certificate).map_err(|error| error.to_string());
     let found = read.and_then(|pem| {
         first_of_pem(&pem)
-            .ok_or_else(|| "no certificate in PEM (-----BEGIN CERTIFICATE-----)".into())
+            .ok_or_else(|| "no PEM certificate (-----BEGIN CERTIFICATE-----)".into())
     });
     match found {
         Ok(der) => look_at(name, &der, Whose::Ours, report),
@@ -44,7 +44,7 @@ pub(super) fn look(settings: &Settings, report: &mut Report) {
             both!("{file}：{why}", "{file}: {why}"),
             both!(
                 "修正 sip.tls.certificate；没有它节点无法启动",
-                "correct sip.tls.certificate: without it the node does not start"
+                "fix sip.tls.certificate, or the node will not start"
             ),
         ),
     }
@@ -68,7 +68,7 @@ pub(super) fn look_https(settings: &Settings, report: &mut Report) {
 pub(super) fn look_at(name: impl Into<String>, der: &[u8], whose: Whose, report: &mut Report) {
     match Validity::of(der) {
         Some(validity) => judge(name, validity, whose, SystemClock.now().0 / 1_000_000, report),
-        None => report.skip(name, both!("无法读出有效期", "its dates cannot be read")),
+        None => report.skip(name, both!("无法读出有效期", "cannot read the validity period")),
     }
 }
 
@@ -84,13 +84,13 @@ fn judge(
     let left_days = left_s / DAY_S;
     let has_begun = validity.from.and_utc().timestamp() <= now_s;
     let (holds, found) = if left_s < 0 {
-        (false, both!("已于 {until} 过期", "ran out on {until}"))
+        (false, both!("已于 {until} 过期", "expired on {until}"))
     } else if !has_begun {
-        (false, both!("{from} 起才有效", "does not hold before {from}"))
+        (false, both!("{from} 起才有效", "not valid before {from}"))
     } else if left_s < SOON_S {
-        (true, both!("{left_days} 天后过期（{until}）", "runs out in {left_days} days, on {until}"))
+        (true, both!("{left_days} 天后过期（{until}）", "expires in {left_days} days, on {until}"))
     } else {
-        return report.ok(name, both!("有效期至 {until}", "holds until {until}"));
+        return report.ok(name, both!("有效期至 {until}", "valid until {until}"));
     };
     if holds {
         report.warn(name, found, advice(whose));
@@ -105,15 +105,15 @@ fn advice(whose: Whose) -> Both {
     match whose {
         Whose::Ours => both!(
             "换上新证书并重启节点（证书只在启动时读取）；若日期不对，检查本机时间",
-            "renew it and restart the node, which reads it at its start; if the day is wrong, see to this machine's clock"
+            "renew it and restart the node; if the date is wrong, check this machine's clock"
         ),
         Whose::Theirs => both!(
             "请对方及时更换证书：过期后无法再建立连接",
-            "have its owner renew it: no connection is made once it has run out"
+            "ask its owner to renew it: connections fail once it expires"
         ),
         Whose::Pinned => both!(
             "向运营商索取新证书的指纹，更换当天写入线路的 tls.fingerprint",
-            "ask the carrier for the next one's fingerprint, and put it into the trunk's tls.fingerprint when it changes"
+            "ask the carrier for the new certificate's fingerprint, and update the trunk's tls.fingerprint when it changes"
         ),
     }
 }
@@ -135,10 +135,10 @@ mod tests {
             ("2026-11-30", Whose::Ours, Verdict::Ok, "holds until 2026-12-31"),
             ("2026-12-02", Whose::Ours, Verdict::Warn, "in 29 days, on 2026-12-31"),
             ("2026-12-31", Whose::Theirs, Verdict::Warn, "in 0 days"),
-            ("2027-01-01", Whose::Theirs, Verdict::Fail, "ran out on 2026-12-31"),
-            ("2025-12-31", Whose::Ours, Verdict::Fail, "does not hold before 2026-01-01"),
+            ("2027-01-01", Whose::Theirs, Verdict::Fail, "expired on 2026-12-31"),
+            ("2025-12-31", Whose::Ours, Verdict::Fail, "not valid before 2026-01-01"),
             ("2026-12-02", Whose::Pinned, Verdict::Warn, "in 29 days"),
-            ("2027-01-01", Whose::Pinned, Verdict::Ok, "ran out on 2026-12-31"),
+            ("2027-01-01", Whose::Pinned, Verdict::Ok, "expired on 2026-12-31"),
         ] {
             let mut report = Report::default();
             let now = day(today).and_utc().timestamp();

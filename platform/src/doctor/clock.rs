@@ -30,7 +30,7 @@ pub(super) async fn look(settings: &Settings, dates: &[Reading], report: &mut Re
 /// Several against us are right; one alone may be wrong itself.
 fn judge(readings: &[Reading], report: &mut Report) {
     if readings.is_empty() {
-        report.skip("clock", both!("没有可比对的时钟", "there was no other clock to compare with"));
+        report.skip("clock", both!("没有可比对的时钟", "no other clock to compare with"));
         return;
     }
     for Reading { whose, ahead_s } in readings {
@@ -40,7 +40,7 @@ fn judge(readings: &[Reading], report: &mut Report) {
         );
         let advice = both!(
             "启用 NTP（chrony 或 systemd-timesyncd）；若其他对象都一致，则是对方时钟有误",
-            "run an NTP client (chrony or systemd-timesyncd); where all others agree with us, the fault is theirs"
+            "run an NTP client (chrony or systemd-timesyncd); if only one peer differs, its clock is wrong"
         );
         match ahead_s.abs() {
             off if off <= TOLERANCE_S => report.ok("clock", found),

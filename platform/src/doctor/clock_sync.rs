@@ -75,21 +75,21 @@ fn judge(answers: &[Answer], report: &mut Report) {
     match (who(true), who(false)) {
         (Some(who), _) => report.ok(
             "clock_sync",
-            both!("{who}：系统时间已与时间服务器同步", "kept right by a time server, says {who}"),
+            both!("{who}：系统时间已与时间服务器同步", "synchronised with a time server ({who})"),
         ),
         (None, Some(who)) => report.warn(
             "clock_sync",
-            both!("{who}：系统时间未与时间服务器同步", "no time server keeps it right, says {who}"),
+            both!("{who}：系统时间未与时间服务器同步", "not synchronised with a time server ({who})"),
             both!(
                 "启用 NTP（chrony 或 systemd-timesyncd）；回调签名、证书和话单都以本机时间为准",
-                "run an NTP client (chrony or systemd-timesyncd): signatures of callbacks, certificates and call records go by this clock"
+                "run an NTP client (chrony or systemd-timesyncd): callback signatures, certificates and call records depend on this clock"
             ),
         ),
         (None, None) => report.skip(
             "clock_sync",
             both!(
                 "timedatectl 和 chronyc 均无法回答；容器使用宿主机的时钟，请在宿主机上查看",
-                "neither timedatectl nor chronyc can tell; a container has its host's clock: ask there"
+                "neither timedatectl nor chronyc is available; a container uses its host's clock, so check the host"
             ),
         ),
     }

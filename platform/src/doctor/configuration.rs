@@ -49,7 +49,7 @@ impl Configured {
 
     pub(super) async fn close(self) {
         if let Err(error) = self.app.store().clone().close().await {
-            tracing::debug!(%error, "the database was not closed in order");
+            tracing::debug!(%error, "failed to close the database");
         }
         if let Some(own) = self.own {
             let _ = std::fs::remove_dir_all(own);
@@ -68,12 +68,12 @@ pub(super) async fn read(settings: &Settings, report: &mut Report) -> Option<Con
             let (trunks, urls) = (configured.trunks().len(), configured.urls().len());
             let found = both!(
                 "{trunks} 条启用的线路，{urls} 个回调地址",
-                "{trunks} trunks enabled, {urls} callback addresses"
+                "{trunks} trunks enabled, {urls} callback URLs"
             );
             if trunks == 0 {
                 let advice = both!(
                     "用 yunling apply 配置线路，否则无法外呼",
-                    "configure a trunk with yunling apply: without one nobody can be called"
+                    "add a trunk in the console or with yunling apply: calls require one"
                 );
                 report.warn("configuration", found, advice);
             } else {
@@ -85,7 +85,7 @@ pub(super) async fn read(settings: &Settings, report: &mut Report) -> Option<Con
             report.fail(
                 "configuration",
                 both!("{error:#}", "{error:#}"),
-                both!("按上面的位置修正资源文件，或恢复匹配的 secret.key", "correct the documents at that place, or restore the secret.key that belongs to the database"),
+                both!("按上面的位置修正资源文件，或恢复匹配的 secret.key", "fix the reported documents, or restore the database's secret.key"),
             );
             None
         }

@@ -48,7 +48,7 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
                 both!("{error}", "{error}"),
                 both!(
                     "检查 database.url、数据库服务和账号权限；备份恢复见 OPERATIONS",
-                    "check database.url, the server, and the user's rights; for restoring see OPERATIONS"
+                    "check database.url, the server and the user's privileges; to restore, see docs/operations/backup.md"
                 ),
             );
             return;
@@ -56,15 +56,15 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
         Err(_) => {
             report.fail(
                 "database",
-                both!("{PATIENCE:?} 内没有应答", "no answer within {PATIENCE:?}"),
-                both!("检查数据库服务和网络", "check the server and the network to it"),
+                both!("{PATIENCE:?} 内没有应答", "no response within {PATIENCE:?}"),
+                both!("检查数据库服务和网络", "check the server and the network connection"),
             );
             return;
         }
     };
     let (applied, pending) = (state.applied.len(), state.pending.len());
     if applied == 0 {
-        let found = both!("尚未创建，启动时建表", "not made yet; a start makes it");
+        let found = both!("尚未创建，启动时建表", "not created yet; the first start creates it");
         judge_pending(settings, &unmet, found, report);
         return;
     }
@@ -91,7 +91,7 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
         Ok([usual, slowest]) => {
             let found = both!(
                 "提交一次：中位 {usual:.1?}，最慢 {slowest:.1?}",
-                "a commit takes {usual:.1?} (p50), {slowest:.1?} at worst"
+                "commit latency {usual:.1?} (p50), {slowest:.1?} (max)"
             );
             if usual > SLOW {
                 let advice = both!(
@@ -105,10 +105,10 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
         }
         Err(error) => report.fail(
             "database_writes",
-            both!("不能写入：{error}", "it takes no writes: {error}"),
+            both!("不能写入：{error}", "writes fail: {error}"),
             both!(
                 "检查磁盘空间、权限，以及是否为只读副本",
-                "check room, rights, and that it is no read-only replica"
+                "check disk space and privileges, and that it is not a read-only replica"
             ),
         ),
     }
@@ -132,7 +132,7 @@ fn judge_rights(statements: &[String], report: &mut Report) {
     let statements = statements.join("; ");
     report.fail(
         "database_rights",
-        both!("数据库账号缺少权限，或缺少扩展", "the role lacks rights, or extensions are missing"),
+        both!("数据库账号缺少权限，或缺少扩展", "the role lacks privileges, or extensions are missing"),
         both!("请数据库管理员执行：{statements}", "have an administrator run: {statements}"),
     );
 }

@@ -35,15 +35,15 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
                 "data_dir",
                 both!(
                     "{shown}：尚不存在，首次启动时创建",
-                    "{shown}: not there yet, the first start makes it"
+                    "{shown}: not created yet; the first start creates it"
                 ),
             ),
             _ => report.fail(
                 "data_dir",
-                both!("{shown}：不存在，也无法创建", "{shown}: not there, and cannot be made"),
+                both!("{shown}：不存在，也无法创建", "{shown}: does not exist and cannot be created"),
                 both!(
                     "创建该目录并归节点的用户所有，或修改 data_dir",
-                    "make it and give it to the node's user, or change data_dir"
+                    "create it with the node's user as its owner, or change data_dir"
                 ),
             ),
         }
@@ -60,10 +60,10 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
             both!("{shown}：不可写：{error}", "{shown}: not writable: {error}"),
             both!(
                 "检查目录属主、挂载方式和剩余空间",
-                "check its owner, how it is mounted, and whether there is room"
+                "check its owner, mount options and free space"
             ),
         ),
-        Err(_) => report.skip("data_dir", both!("未能测试", "it could not be tried")),
+        Err(_) => report.skip("data_dir", both!("未能测试", "not tested")),
     }
     look_for_room(&folder, report);
     look_at_key(&folder, report);
@@ -109,11 +109,11 @@ fn time_writes(folder: &Path) -> io::Result<[Duration; 2]> {
 fn judge_speed(usual: Duration, slowest: Duration, report: &mut Report) {
     let found = both!(
         "小块写入并落盘：中位 {usual:.1?}，p99 {slowest:.1?}",
-        "a small write reaches the disk in {usual:.1?} (p50), {slowest:.1?} (p99)"
+        "fsync latency {usual:.1?} (p50), {slowest:.1?} (p99)"
     );
     let advice = both!(
         "使用本地 SSD；网络盘和无掉电保护的盘每次提交都要等待",
-        "use a local SSD: on network disks and disks without power-loss protection every commit waits"
+        "use a local SSD: network disks and disks without power-loss protection slow every commit"
     );
     if usual > TOO_SLOW {
         report.fail("disk_speed", found, advice);
@@ -126,13 +126,13 @@ fn judge_speed(usual: Duration, slowest: Duration, report: &mut Report) {
 
 fn look_for_room(folder: &Path, report: &mut Report) {
     let Some(mib) = free_mib(folder) else {
-        report.skip("disk_space", both!("无法得知（没有 df）", "unknown (there is no df)"));
+        report.skip("disk_space", both!("无法得知（没有 df）", "unknown (df is not available)"));
         return;
     };
     let found = both!("剩余 {mib} MiB", "{mib} MiB free");
     let advice = both!(
         "清理磁盘或扩容；磁盘满时节点停止受理呼叫",
-        "make room: a node whose disk is full takes no calls"
+        "free up disk space: a node with a full disk rejects calls"
     );
     if mib < TOO_LITTLE_MIB {
         report.fail("disk_space", found, advice);
@@ -158,7 +158,7 @@ fn look_at_key(folder: &Path, report: &mut Report) {
         Ok(found) if found.permissions().mode() & 0o077 == 0 => {
             report.ok(
                 "secret_key",
-                both!("{shown}：仅属主可读", "{shown}: only its owner may read it"),
+                both!("{shown}：仅属主可读", "{shown}: readable only by its owner"),
             );
         }
         Ok(found) => {
@@ -167,7 +167,7 @@ fn look_at_key(folder: &Path, report: &mut Report) {
                 "secret_key",
                 both!(
                     "{shown}：权限 {mode:o}，其他用户可读",
-                    "{shown}: mode {mode:o}, others may read it"
+                    "{shown}: mode {mode:o}, readable by other users"
                 ),
                 both!("执行 chmod 600 {shown}", "chmod 600 {shown}"),
             );
@@ -176,7 +176,7 @@ fn look_at_key(folder: &Path, report: &mut Report) {
             "secret_key",
             both!(
                 "尚不存在，首次启动时生成；请与备份分开保管",
-                "not there yet, the first start makes it; keep a copy apart from the backups"
+                "not created yet; the first start creates it; store a copy separately from the backups"
             ),
         ),
         Err(error) => report.fail(

@@ -44,7 +44,7 @@ pub(super) async fn look(settings: &Settings, running: Running, report: &mut Rep
                 "media",
                 both!(
                     "{address}：试呼失败：{error:#}",
-                    "{address}: the trial call failed: {error:#}"
+                    "{address}: the test call failed: {error:#}"
                 ),
                 both!(
                     "检查 rtp.address、本机防火墙（UDP）和 open_files",
@@ -64,23 +64,23 @@ pub(super) async fn look(settings: &Settings, running: Running, report: &mut Rep
     } = figures;
     let found = both!(
         "{address}：发 {sent_packets} 包，收 {received_packets} 包，丢 {lost_packets} 包，抖动 {jitter_ms:.1} ms，发送最晚 {worst_lateness_ms:.1} ms",
-        "{address}: {sent_packets} packets out, {received_packets} back, {lost_packets} lost, jitter {jitter_ms:.1} ms, sent {worst_lateness_ms:.1} ms late at worst"
+        "{address}: {sent_packets} packets sent, {received_packets} received, {lost_packets} lost, jitter {jitter_ms:.1} ms, maximum send delay {worst_lateness_ms:.1} ms"
     );
     if sent_packets < FEWEST_PACKETS || received_packets < FEWEST_PACKETS {
         let advice = both!(
             "本机防火墙拦截了 UDP，或 rtp.address 不通",
-            "a firewall of this machine stops UDP, or rtp.address leads nowhere"
+            "a local firewall blocks UDP, or rtp.address is unreachable"
         );
         report.fail("media", found, advice);
     } else if worst_lateness_ms > LATE_MS || jitter_ms > LATE_MS {
         let advice = match running {
             Running::Yes => both!(
                 "机器繁忙；查看节点的 yunling_rtp 指标",
-                "the machine is busy; see the node's figures of media"
+                "the machine is busy; check the node's media metrics"
             ),
             Running::No => both!(
                 "机器繁忙或被限速（虚拟机 steal、cgroup 配额）",
-                "the machine is busy or throttled (steal time, a cgroup's quota)"
+                "the machine is busy or throttled (steal time, cgroup quota)"
             ),
         };
         report.warn("media", found, advice);
@@ -122,8 +122,8 @@ async fn speak(engine: &mut Throwaway, to: SocketAddr) -> anyhow::Result<MediaFi
     let until = Instant::now() + PATIENCE;
     loop {
         let event = timeout_at(until, engine.calls.recv()).await;
-        let event = event.context("the call came to nothing in time")?;
-        let event = event.context("the engine has ended")?;
+        let event = event.context("the call timed out")?;
+        let event = event.context("the engine stopped")?;
         match event.kind {
             EventKind::Answered { .. } => {
                 let items = vec![PlayItem::Silence { ms: SPEECH_MS }];
@@ -136,7 +136,7 @@ async fn speak(engine: &mut Throwaway, to: SocketAddr) -> anyhow::Result<MediaFi
                 engine.switch.send(Command::HangUp { leg: leg.clone(), why })?;
             }
             EventKind::Ended { termination, figures } => {
-                anyhow::ensure!(figures.sent_packets > 0, "it was not answered: {termination:?}");
+                anyhow::ensure!(figures.sent_packets > 0, "the call was not answered: {termination:?}");
                 return Ok(figures);
             }
             EventKind::Trying

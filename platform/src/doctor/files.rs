@@ -31,7 +31,7 @@ pub(super) fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut Repo
     if limit < needed {
         let advice = both!(
             "systemd 单元设置 LimitNOFILE={needed}（deploy/yunling.service 已设置）；本检查看到的是当前会话的上限",
-            "set LimitNOFILE={needed} in the systemd unit (deploy/yunling.service does); what is seen here is this session's limit"
+            "set LimitNOFILE={needed} in the systemd unit (deploy/yunling.service does); this check sees only the current session's limit"
         );
         report.warn("open_files", found, advice);
     } else {

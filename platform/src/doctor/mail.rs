@@ -22,7 +22,7 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
                 both!("{problem:#}", "{problem:#}"),
                 both!(
                     "按此修正 mail 设置；变量须在 doctor 的环境中同样存在",
-                    "correct it in the settings; a variable has to be in the doctor's environment, too"
+                    "fix the mail settings; doctor needs the environment variable too"
                 ),
             );
             return;
@@ -35,15 +35,15 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
             "mail",
             both!(
                 "邮件服务器可用，发件人 {sender}",
-                "the mail server lets us in; mail comes from {sender}"
+                "signed in to the mail server; the sender is {sender}"
             ),
         ),
         Ok(Err(MailError::Refused(why))) => report.fail(
             "mail",
-            both!("邮件服务器拒绝：{why}", "the mail server refuses us: {why}"),
+            both!("邮件服务器拒绝：{why}", "the mail server rejected the login: {why}"),
             both!(
                 "检查 mail.server 的用户名和密码（@ 写作 %40），以及该端口是否支持 TLS 和登录",
-                "check user and password in mail.server (%40 for an @), and that this port offers TLS and a login"
+                "check the username and password in mail.server (%40 for @), and that this port supports TLS and login"
             ),
         ),
         Ok(Err(MailError::Unavailable(why))) => {
@@ -53,7 +53,7 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
             report,
             both!(
                 "邮件服务器在 {PATIENCE:?} 内没有应答",
-                "the mail server does not answer within {PATIENCE:?}"
+                "the mail server did not respond within {PATIENCE:?}"
             ),
         ),
     }
@@ -62,7 +62,7 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
 fn away(report: &mut Report, found: Both) {
     let advice = both!(
         "检查 mail.server 的地址、端口和证书，以及防火墙；smtps:// 通常为 465，smtp:// 为 587",
-        "check address, port and certificate of mail.server, and the firewalls; smtps:// is usually 465, smtp:// 587"
+        "check the address, port and certificate of mail.server, and the firewalls; smtps:// is usually 465, smtp:// 587"
     );
     report.fail("mail", found, advice);
 }

@@ -70,7 +70,7 @@ fn settings(config: &Path, report: &mut Report) -> Option<Settings> {
             let (node, zone) = (settings.node.0, settings.zone.0);
             report.ok(
                 "settings",
-                both!("{file}：节点 {node}，时区 {zone}", "{file}: node {node}, zone {zone}"),
+                both!("{file}：节点 {node}，时区 {zone}", "{file}: node {node}, time zone {zone}"),
             );
             Some(settings)
         }
@@ -80,7 +80,7 @@ fn settings(config: &Path, report: &mut Report) -> Option<Settings> {
                 both!("{error}", "{error}"),
                 both!(
                     "按上面的位置和要求修正；每个键的说明见 deploy/yunling.yaml",
-                    "correct it at that place; deploy/yunling.yaml explains every key"
+                    "fix the reported line; deploy/yunling.yaml describes every key"
                 ),
             );
             None

@@ -28,13 +28,13 @@ pub(super) async fn look_sip(settings: &Settings, report: &mut Report) -> Runnin
     let running = if health.is_some() { Running::Yes } else { Running::No };
     match health {
         Some(200) => report
-            .ok("node", both!("正在运行，/healthz 正常", "runs, and /healthz says it is well")),
+            .ok("node", both!("正在运行，/healthz 正常", "running and healthy")),
         Some(status) => report.fail(
             "node",
-            both!("正在运行，但 /healthz 返回 {status}", "runs, but /healthz answers {status}"),
-            both!("查看 /healthz 的内容和节点日志", "read what /healthz says, and the node's log"),
+            both!("正在运行，但 /healthz 返回 {status}", "running, but /healthz returns {status}"),
+            both!("查看 /healthz 的内容和节点日志", "check the /healthz response and the node's log"),
         ),
-        None => report.ok("node", both!("未在运行", "does not run")),
+        None => report.ok("node", both!("未在运行", "not running")),
     }
     for listen in &settings.sip.listen {
         let listen = listen.0;
@@ -44,21 +44,21 @@ pub(super) async fn look_sip(settings: &Settings, report: &mut Report) -> Runnin
             _ => TcpListener::bind(listen.address).map(drop),
         };
         match (bound, running) {
-            (Ok(()), Running::No) => report.ok(name, both!("空闲，可绑定", "free, can be bound")),
+            (Ok(()), Running::No) => report.ok(name, both!("空闲，可绑定", "available")),
             (Ok(()), Running::Yes) => report.fail(
                 name,
-                both!("运行中的节点没有占用它", "the node that runs does not hold it"),
+                both!("运行中的节点没有占用它", "not bound by the running node"),
                 both!(
                     "节点可能使用另一份设置启动；重启节点",
                     "the node may have been started with other settings; restart it"
                 ),
             ),
             (Err(error), Running::Yes) if error.kind() == io::ErrorKind::AddrInUse => {
-                report.ok(name, both!("由运行中的节点占用", "held by the node that runs"));
+                report.ok(name, both!("由运行中的节点占用", "bound by the running node"));
             }
             (Err(error), Running::No) if error.kind() == io::ErrorKind::AddrInUse => report.fail(
                 name,
-                both!("被其他程序占用", "another program holds it"),
+                both!("被其他程序占用", "in use by another program"),
                 both!(
                     "用 ss -lunpt 找出并停止该程序，或修改 sip.listen",
                     "find it with ss -lunpt and stop it, or change sip.listen"
@@ -69,7 +69,7 @@ pub(super) async fn look_sip(settings: &Settings, report: &mut Report) -> Runnin
                 both!("无法绑定：{error}", "cannot be bound: {error}"),
                 both!(
                     "sip.listen 须是本机地址，1024 以下端口需要权限",
-                    "sip.listen must be an address of this machine; ports below 1024 need rights"
+                    "sip.listen must be an address of this machine; ports below 1024 require privileges"
                 ),
             ),
         }
@@ -93,12 +93,12 @@ pub(super) fn look_rtp(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut 
     let wanted: u32 = trunks.iter().filter_map(|trunk| trunk.limits.max_calls).sum();
     let found = both!(
         "{range}：可容纳 {pairs} 路，线路并发合计 {wanted}",
-        "{range}: {pairs} calls fit, the trunks take {wanted}"
+        "{range}: capacity for {pairs} calls, the trunks allow {wanted}"
     );
     if wanted > pairs {
         let advice = both!(
             "扩大 rtp.ports 到至少 {wanted} 对端口",
-            "widen rtp.ports to at least {wanted} pairs of ports"
+            "widen rtp.ports to at least {wanted} port pairs"
         );
         report.fail("rtp_ports", found, advice);
     } else {
@@ -117,18 +117,18 @@ pub(super) fn look_rtp(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut 
         report.fail(
             "rtp_address",
             both!("{address} 无法绑定：{error}", "{address} cannot be bound: {error}"),
-            both!("rtp.address 须是本机地址；经 NAT 时对外地址写在 rtp.public_address", "rtp.address must be an address of this machine; behind a NAT the outer one goes into rtp.public_address"),
+            both!("rtp.address 须是本机地址；经 NAT 时对外地址写在 rtp.public_address", "rtp.address must be an address of this machine; behind NAT, put the public address in rtp.public_address"),
         );
     } else if taken * 2 > tried {
         report.warn(
             "rtp_address",
             both!(
                 "抽查 {tried} 个端口，{taken} 个已被占用",
-                "of {tried} ports tried, {taken} are in use"
+                "{taken} of {tried} sampled ports are in use"
             ),
             both!(
                 "改用空闲的端口段，或确认占用者就是运行中的通话",
-                "take a range that is free, or make sure that it is running calls that hold them"
+                "choose a free range, or confirm that active calls are using these ports"
             ),
         );
     } else {
@@ -136,7 +136,7 @@ pub(super) fn look_rtp(settings: &Settings, trunks: &[Arc<Trunk>], report: &mut 
             "rtp_address",
             both!(
                 "抽查 {tried} 个端口，{taken} 个使用中",
-                "of {tried} ports tried, {taken} in use"
+                "{taken} of {tried} sampled ports in use"
             ),
         );
     }
@@ -155,11 +155,11 @@ fn look_overlap(settings: &Settings, report: &mut Report) {
             "rtp_overlap",
             both!(
                 "与系统临时端口 {first}-{last} 重叠",
-                "overlaps the ports {first}-{last} that the system gives out"
+                "overlaps the ephemeral port range {first}-{last}"
             ),
             both!(
                 "执行 sysctl -w {reserved} 并写入 /etc/sysctl.d",
-                "sysctl -w {reserved}, and keep it in /etc/sysctl.d"
+                "run sysctl -w {reserved}, and persist it in /etc/sysctl.d"
             ),
         );
     } else {
@@ -167,7 +167,7 @@ fn look_overlap(settings: &Settings, report: &mut Report) {
             "rtp_overlap",
             both!(
                 "不与系统临时端口 {first}-{last} 重叠",
-                "apart from the ports {first}-{last} that the system gives out"
+                "outside the ephemeral port range {first}-{last}"
             ),
         );
     }

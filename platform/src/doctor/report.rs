@@ -139,7 +139,7 @@ impl Report {
         let all = self.checks.len();
         let _ = match language {
             Language::Zh => writeln!(text, "共 {all} 项，{fail} 项故障，{warn} 项需注意"),
-            Language::En => writeln!(text, "{all} checks, {fail} failed, {warn} to be watched"),
+            Language::En => writeln!(text, "{all} checks, {fail} failed, {warn} with warnings"),
         };
         text
     }
@@ -165,7 +165,7 @@ mod tests {
         let english = report.text(Language::En);
         assert!(english.contains("FAIL  three"), "{english}");
         assert!(english.contains("      → mend it"), "{english}");
-        assert!(english.ends_with("3 checks, 1 failed, 1 to be watched\n"), "{english}");
+        assert!(english.ends_with("3 checks, 1 failed, 1 with warnings\n"), "{english}");
         assert!(report.text(Language::Zh).contains("故障  three"));
         assert_eq!(report.json()["checks"][1]["verdict"], "warn");
         assert_eq!(Language::of_locale("zh_CN.UTF-8"), Language::Zh);

@@ -29,7 +29,7 @@ pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mu
     let mut engine = match Throwaway::start(settings, |_| {}).await {
         Ok(engine) => engine,
         Err(error) => {
-            report.skip("trunks", both!("无法探测：{error:#}", "they cannot be asked: {error:#}"));
+            report.skip("trunks", both!("无法探测：{error:#}", "cannot probe the trunks: {error:#}"));
             return;
         }
     };
@@ -71,7 +71,7 @@ fn judge(trunk: &Trunk, heard: Option<&TrunkEventKind>, report: &mut Report) {
     let port = trunk.port.map_or_else(String::new, |port| format!(":{port}"));
     let advice = both!(
         "检查地址、防火墙和对端白名单；{transport} 须放行",
-        "check the address, the firewalls, and whether the carrier admits this machine over {transport}"
+        "check the address, the firewalls, and that the carrier allows this machine over {transport}"
     );
     match heard {
         Some(TrunkEventKind::Alive { sip_code, round_trip_ms }) => {
@@ -83,7 +83,7 @@ fn judge(trunk: &Trunk, heard: Option<&TrunkEventKind>, report: &mut Report) {
                 report.warn(
                     name,
                     found,
-                    both!("链路时延偏高，检查网络", "a slow path: check the network"),
+                    both!("链路时延偏高，检查网络", "high latency: check the network"),
                 );
             } else {
                 report.ok(name, found);
@@ -92,7 +92,7 @@ fn judge(trunk: &Trunk, heard: Option<&TrunkEventKind>, report: &mut Report) {
         Some(TrunkEventKind::Silent { sip_code: Some(code), text, .. }) => report.fail(
             name,
             both!("{host}{port} 应答 {code}：{text}", "{host}{port} answers {code}: {text}"),
-            both!("对端在线但拒绝服务，联系运营商", "the carrier is there and refuses: ask it"),
+            both!("对端在线但拒绝服务，联系运营商", "the carrier is reachable but rejects the request: contact the carrier"),
         ),
         Some(TrunkEventKind::Silent { text, .. }) => {
             report.fail(name, both!("{host}{port}：{text}", "{host}{port}: {text}"), advice);

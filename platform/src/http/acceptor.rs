@@ -54,7 +54,7 @@ impl<A: Acceptor> Acceptor for Limited<A> {
                 Ok((Seated::new(io, seat, client, STILL_FOR), local, remote, scheme))
             }
             Err(error) => {
-                tracing::warn!(%error, "an HTTP connection was not taken");
+                tracing::warn!(%error, "failed to accept an HTTP connection");
                 tokio::time::sleep(BREATH).await;
                 Err(error)
             }

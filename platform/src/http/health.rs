@@ -43,10 +43,10 @@ impl Health {
     async fn problems(&self) -> Vec<String> {
         let mut problems = Vec::new();
         if self.draining.is_cancelled() {
-            problems.push("draining: the node is about to stop".to_owned());
+            problems.push("draining: the node is shutting down".to_owned());
         }
         if !self.database_is_writable().await {
-            problems.push("database: it takes no writes; the log says why".to_owned());
+            problems.push("database: writes fail; see the log".to_owned());
         }
         if self.switch.as_ref().is_some_and(|switch| !switch.is_bound()) {
             problems.push("sip: a socket is no longer bound".to_owned());
@@ -66,8 +66,8 @@ impl Health {
         let writable = matches!(probe, Ok(Ok(())));
         match probe {
             Ok(Ok(())) => {}
-            Ok(Err(error)) => tracing::warn!(%error, "the database takes no writes"),
-            Err(_) => tracing::warn!("the database took no write within {WRITABLE_WITHIN:?}"),
+            Ok(Err(error)) => tracing::warn!(%error, "database writes are failing"),
+            Err(_) => tracing::warn!("a database write did not complete within {WRITABLE_WITHIN:?}"),
         }
         *known = Some((Instant::now(), writable));
         writable

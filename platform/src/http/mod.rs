@@ -65,7 +65,7 @@ pub(crate) async fn bind(address: SocketAddr) -> anyhow::Result<Listener> {
 pub(crate) async fn bind_for(key: &str, address: SocketAddr) -> anyhow::Result<Listener> {
     let acceptor = TcpListener::bind(address).into_acceptor().await.map_err(|error| {
         let problem = if error.kind() == std::io::ErrorKind::AddrInUse {
-            "is in use: stop the other server there, or listen elsewhere"
+            "is in use: stop the other server, or choose another address"
         } else {
             "cannot be bound"
         };
@@ -89,7 +89,7 @@ impl Listener {
     /// Serves the interfaces of a node, and the webhook inbox where there is one.
     pub(crate) async fn serve(self, node: &Node, dev: Option<Route>) -> anyhow::Result<Server> {
         let operator = OperatorToken::open(&node.app.settings().data_dir, &SystemRandom)
-            .context("the operator's token")?;
+            .context("cannot load the operator token")?;
         let mut routes =
             watched(crate::cti::mount(console::mount(Route::new()), node.hub.as_ref()), node);
         if let Some(dev) = dev {
@@ -156,7 +156,7 @@ impl Server {
         self.stop.cancel();
         match self.task.await {
             Ok(Ok(())) => {}
-            Ok(Err(error)) => tracing::warn!(%error, "the HTTP server ended with an error"),
+            Ok(Err(error)) => tracing::warn!(%error, "the HTTP server stopped with an error"),
             Err(error) => tracing::error!(%error, "the HTTP server's task failed"),
         }
     }

@@ -55,11 +55,11 @@ impl S3 {
         let style = if settings.is_path_style() { UrlStyle::Path } else { UrlStyle::VirtualHost };
         let (endpoint, name) = (settings.endpoint.0.clone(), settings.bucket.clone());
         let bucket = Bucket::new(endpoint, style, name, settings.region.clone())
-            .context("recordings.s3: endpoint and bucket make no address")?;
+            .context("recordings.s3: endpoint and bucket do not form a valid URL")?;
         let built = |client: ClientBuilder| {
             let client = client.connect_timeout(CONNECTS_WITHIN);
             let client = client.redirect(reqwest::redirect::Policy::none());
-            client.build().context("recordings.s3: no HTTP client")
+            client.build().context("recordings.s3: cannot create the HTTP client")
         };
         let client = built(Client::builder().read_timeout(SILENT))?;
         // An upload's silence lasts until its end, so it has its own patience.

@@ -123,7 +123,7 @@ impl Export {
                 None
             }
             Ok(Err(error)) => Some(error.to_string()),
-            Err(_) => Some(format!("no answer within {} ms", within.as_millis())),
+            Err(_) => Some(format!("no response within {} ms", within.as_millis())),
         };
         if trouble.is_some() {
             lose(&self.dropped, count);
@@ -141,8 +141,8 @@ impl Export {
             return;
         }
         self.complained = Some(now);
-        let why = trouble.unwrap_or_else(|| "more spans came than it takes".to_owned());
-        tracing::warn!(dropped, why, "telemetry.otlp: the collector did not take all spans");
+        let why = trouble.unwrap_or_else(|| "the span queue is full".to_owned());
+        tracing::warn!(dropped, why, "telemetry.otlp: failed to export some spans");
     }
 }
 
@@ -156,7 +156,7 @@ impl Exporting {
     pub(crate) async fn stop(self) {
         self.closing.cancel();
         if let Err(error) = self.task.await {
-            tracing::warn!(%error, "the export of traces did not end in order");
+            tracing::warn!(%error, "failed to shut down the trace exporter");
         }
     }
 }

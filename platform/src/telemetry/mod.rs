@@ -64,7 +64,7 @@ impl Traces {
             .with_headers(headers)
             .with_timeout(export::WITHIN)
             .build()
-            .context("telemetry.otlp: the exporter cannot be made")?;
+            .context("telemetry.otlp: cannot create the exporter")?;
         let resource = Resource::builder_empty()
             .with_attributes([
                 KeyValue::new("service.name", settings.service_name.clone()),

@@ -16,7 +16,7 @@ pub(crate) async fn in_time<T>(
     read: impl Future<Output = Result<T, StoreError>>,
 ) -> Result<T, StoreError> {
     tokio::time::timeout(READ_LIMIT, read).await.unwrap_or_else(|_| {
-        let detail = format!("a read was not answered within {} s", READ_LIMIT.as_secs());
+        let detail = format!("a read timed out after {} s", READ_LIMIT.as_secs());
         Err(StoreError::unavailable(Unavailability::NoConnection, detail))
     })
 }

@@ -48,7 +48,7 @@ pub async fn copy_sqlite(url: &str, to: &Path) -> Result<SchemaState, StoreError
             check_sqlite(to).await
         }
         Place::Postgres(_) => Err(StoreError::Configuration {
-            what: "url: a database on a server is not copied as a file".to_owned(),
+            what: "url: only a SQLite database can be copied as a file".to_owned(),
             expected: "sqlite://path/to/file.db",
         }),
     }
@@ -80,7 +80,7 @@ pub async fn fold_log(file: &Path) -> Result<(), StoreError> {
     connection.close().await.map_err(failed)?;
     match folded.map_err(failed)? {
         (0, ..) => Ok(()),
-        _ => Err(StoreError::unavailable(Unavailability::Locked, "its log is in use")),
+        _ => Err(StoreError::unavailable(Unavailability::Locked, "the write-ahead log is in use")),
     }
 }
 
@@ -97,7 +97,7 @@ async fn check(connection: &mut SqliteConnection) -> Result<SchemaState, StoreEr
     let applied: Vec<String> = sqlx::query_scalar(history)
         .fetch_all(connection)
         .await
-        .map_err(|error| StoreError::Schema(format!("the file is no Yunling database: {error}")))?;
+        .map_err(|error| StoreError::Schema(format!("the file is not a Yunling database: {error}")))?;
     SchemaState::of_history(applied)
 }
 
@@ -137,8 +137,7 @@ pub(crate) async fn before_migration(
 ) -> Result<(), StoreError> {
     let told = |error: &dyn std::fmt::Display| {
         format!(
-            "the copy that is taken before a migration was not written to {}: {error}; nothing was \
-             changed: make room there, or set `database.copy_before_migration: false`",
+            "failed to write the pre-migration copy to {}: {error}; nothing was changed: free up disk space, or set `database.copy_before_migration: false`",
             copies.folder.display()
         )
     };
@@ -152,7 +151,7 @@ pub(crate) async fn before_migration(
         StoreError::Unavailable { reason, .. } => StoreError::unavailable(reason, told(&error)),
         other => other,
     })?;
-    tracing::info!(copy = %to.display(), migration, "the database was copied before a migration");
+    tracing::info!(copy = %to.display(), migration, "copied the database before a migration");
     remove_old_copies(&copies.folder);
     Ok(())
 }
@@ -169,7 +168,7 @@ fn remove_old_copies(folder: &Path) {
     let too_many = all.len().saturating_sub(KEPT_COPIES);
     for old in &all[..too_many] {
         if let Err(error) = fs::remove_file(old) {
-            tracing::warn!(copy = %old.display(), %error, "an old copy was not removed");
+            tracing::warn!(copy = %old.display(), %error, "failed to remove an old database copy");
         }
     }
 }

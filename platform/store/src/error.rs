@@ -7,7 +7,7 @@ use crate::Lane;
 #[derive(Debug, Clone, thiserror::Error)]
 pub enum StoreError {
     /// The disk, or the database's allowed size, is full. Nothing of the operation was kept.
-    #[error("the database has no room left: {0}")]
+    #[error("the database is full: {0}")]
     Full(String),
     /// The database cannot be reached, read or written at the moment. Nothing of the operation was
     /// kept, except perhaps where the reason is [`Unavailability::Unsettled`].
@@ -19,7 +19,7 @@ pub enum StoreError {
         detail: String,
     },
     /// So many operations wait already that this one was not taken. Nothing of it was done.
-    #[error("{capacity} {lane} operations wait for the database already")]
+    #[error("{capacity} {lane} operations are already waiting for the database")]
     Overloaded {
         /// Whose queue is full.
         lane: Lane,
@@ -47,7 +47,7 @@ pub enum StoreError {
         expected: &'static str,
     },
     /// Another process runs under this node number.
-    #[error("node {node} is taken: {detail}; give this process another `node`, or stop the other")]
+    #[error("node {node} is in use: {detail}; give this process another `node`, or stop the other process")]
     NodeTaken {
         /// The number.
         node: String,
@@ -55,7 +55,7 @@ pub enum StoreError {
         detail: String,
     },
     /// A stored row cannot be understood: a defect, or an outside hand.
-    #[error("{table}: cannot understand {what}")]
+    #[error("{table}: cannot parse {what}")]
     Undecodable {
         /// Where it is.
         table: &'static str,
@@ -67,7 +67,7 @@ pub enum StoreError {
     Panicked(String),
     /// An operation took longer than [`OpenOptions::operation_limit_ms`](crate::OpenOptions);
     /// nothing of it was kept.
-    #[error("a database operation was given up after {limit_ms} ms")]
+    #[error("a database operation timed out after {limit_ms} ms")]
     TooSlow {
         /// The limit.
         limit_ms: u64,
@@ -102,11 +102,11 @@ pub enum Unavailability {
     #[error("no connection")]
     NoConnection,
     /// A transaction was undone by its own earlier failure, or in favour of another one.
-    #[error("transaction undone")]
+    #[error("transaction rolled back")]
     Undone,
     /// The connection was lost during a commit, and the server was away for too long to be asked
     /// what became of it. Whoever wrote looks it up by its key, or writes again.
-    #[error("outcome of a commit not known")]
+    #[error("commit outcome unknown")]
     Unsettled,
 }
 
@@ -185,7 +185,7 @@ impl From<DbErr> for StoreError {
                 Self::unavailable(Unavailability::NoConnection, error)
             }
             DbErr::RecordNotFound(_) | DbErr::RecordNotUpdated => Self::NotFound("row"),
-            DbErr::RecordNotInserted => Self::Conflict("the row is there already".to_owned()),
+            DbErr::RecordNotInserted => Self::Conflict("the row already exists".to_owned()),
             DbErr::Migration(what) | DbErr::Custom(what) => Self::Schema(what.clone()),
             _ => Self::Statement(error.to_string()),
         }

@@ -247,7 +247,7 @@ impl TryFrom<Model> for Export {
 /// The filter as it is stored.
 pub(crate) fn filter_of(filter: &CdrFilter) -> Result<Value, StoreError> {
     serde_json::to_value(filter)
-        .map_err(|error| StoreError::Statement(format!("a filter is no JSON: {error}")))
+        .map_err(|error| StoreError::Statement(format!("a filter is not valid JSON: {error}")))
 }
 
 /// Stores an order.

@@ -134,7 +134,7 @@ impl NodeLease {
                     if renewed.rows_affected == 1 {
                         Ok(())
                     } else {
-                        Err(taken(node, "its lease ran out and another process took it"))
+                        Err(taken(node, "its lease expired and another process acquired it"))
                     }
                 })
             })
@@ -225,7 +225,7 @@ async fn take(
     match row {
         Some(row) if decides.is_held(&row.holder, Micros(row.until), now) => {
             let left_s = Micros(row.until).ms_since(now).div_euclid(1_000) + 1;
-            Err(taken(node, &format!("another process holds it for {left_s} s yet")))
+            Err(taken(node, &format!("another process holds it for {left_s} more seconds")))
         }
         Some(row) => {
             let changed = Entity::update_many()
@@ -238,7 +238,7 @@ async fn take(
             if changed.rows_affected == 1 {
                 Ok(())
             } else {
-                Err(taken(node, "another process was faster"))
+                Err(taken(node, "another process acquired it first"))
             }
         }
         None => {
@@ -334,7 +334,7 @@ fn taken(node: NodeNumber, detail: &str) -> StoreError {
 fn random_holder() -> Result<String, StoreError> {
     let mut bytes = [0; 16];
     rand::fill(&mut bytes).map_err(|_| {
-        StoreError::Statement("the operating system gives no random bytes".to_owned())
+        StoreError::Statement("the operating system's random number generator failed".to_owned())
     })?;
     Ok(hex::encode(bytes))
 }

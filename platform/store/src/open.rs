@@ -160,7 +160,7 @@ impl SqlitePlace {
     pub(crate) async fn first_writer(&self) -> Result<DatabaseConnection, StoreError> {
         if let Some(parent) = self.file.parent().filter(|parent| !parent.as_os_str().is_empty()) {
             std::fs::create_dir_all(parent).map_err(|error| StoreError::Configuration {
-                what: format!("url: the folder {} cannot be made: {error}", parent.display()),
+                what: format!("url: cannot create the folder {}: {error}", parent.display()),
                 expected: "a folder that this process may write to",
             })?;
         }
@@ -220,7 +220,7 @@ impl SqlitePlace {
 async fn give_up_transaction(connection: &mut SqliteConnection) -> Result<bool, sqlx::Error> {
     let was_open = sqlx::query("ROLLBACK").execute(connection).await.is_ok();
     if was_open {
-        tracing::warn!("a job's transaction was still open and was given up");
+        tracing::warn!("abandoned a job's open transaction");
     }
     Ok(!was_open)
 }

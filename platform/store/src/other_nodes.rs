@@ -91,7 +91,7 @@ impl OtherNodes {
                 Err(error) => error,
             };
             if !is_known {
-                tracing::warn!(%error, "no pokes go between nodes: calls and callbacks may begin some seconds late until the server is back");
+                tracing::warn!(%error, "notifications between nodes are unavailable: calls and callbacks may start a few seconds late until the database reconnects");
                 is_known = true;
             }
             sleep(AGAIN).await;

@@ -245,7 +245,7 @@ pub async fn upsert(
     let version = stored.map_or(0, |resource| resource.version);
     if expected.is_some_and(|expected| expected != version) {
         return Err(StoreError::Conflict(format!(
-            "{} {:?} has version {version}: somebody changed it in between",
+            "{} {:?} has version {version}: it was changed concurrently",
             new.kind, new.key
         )));
     }

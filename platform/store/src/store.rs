@@ -94,7 +94,7 @@ impl Store {
         };
         // A start does not fail for it: the statistics that there are go on holding.
         if let Err(error) = store.analyze().await {
-            tracing::warn!(%error, "the planner's statistics were not refreshed: searches may be slow");
+            tracing::warn!(%error, "failed to refresh the query planner's statistics: searches may be slow");
         }
         Ok(store)
     }
@@ -284,8 +284,7 @@ async fn bring_up_to_date(
     let Some(first) = state.pending.first() else { return Ok(state) };
     if options.migrate == Migrate::Manual {
         return Err(StoreError::Schema(format!(
-            "{} is still to be applied, and `database.migrate: manual` leaves that to the operator: \
-             run `yunling migrate --config FILE`",
+            "{} is pending and `database.migrate` is `manual`: run `yunling migrate --config FILE`",
             state.pending.join(", ")
         )));
     }

@@ -100,7 +100,7 @@ async fn live_and_restore(server: Option<&Server>) {
     world.node.kill_9();
 
     let refused = restore(&world.node.config(), &archive, &[]).await;
-    assert!(!refused.success && refused.stderr.contains("is there already"), "{refused:?}");
+    assert!(!refused.success && refused.stderr.contains("already exists"), "{refused:?}");
 
     let second = fresh("second").await;
     let data_dir = folder.path().join("second");
@@ -138,15 +138,15 @@ async fn a_backup_goes_to_standard_output_without_secrets() {
     let mut world = World::usual().await;
     let config = world.node.config();
     let said = must(run(&["backup", "--config", config.to_str().unwrap(), "--to", "-"]).await);
-    assert!(said.stderr.contains("not in it: secret.key, operator.token"), "{}", said.stderr);
+    assert!(said.stderr.contains("not included: secret.key, operator.token"), "{}", said.stderr);
     let archive = world.node.folder().join("piped.tar");
     std::fs::write(&archive, &said.stdout).unwrap();
 
     let refused = restore(&config, &archive, &["--force"]).await;
-    assert!(!refused.success && refused.stderr.contains("a node runs on this data"), "{refused:?}");
+    assert!(!refused.success && refused.stderr.contains("a node is running on this data"), "{refused:?}");
     assert!(world.node.terminate().await.success());
     let restored = must(restore(&config, &archive, &["--force"]).await);
-    assert!(restored.text().contains("what was there before"), "{restored:?}");
+    assert!(restored.text().contains("previous data"), "{restored:?}");
     assert!(!restored.text().contains("was not in the archive"), "the key is there: {restored:?}");
     world.node.restart().await;
 

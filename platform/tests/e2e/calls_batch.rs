@@ -224,6 +224,6 @@ async fn a_batch_whose_connection_is_closed_before_the_answer_calls_nobody() {
     sender.shutdown().await.unwrap();
     let mut answer = String::new();
     sender.read_to_string(&mut answer).await.unwrap();
-    assert!(answer.contains("closed before the answer"), "{answer}");
+    assert!(answer.contains("closed before the response"), "{answer}");
     assert_eq!(world.api.get("/api/v1/batches").await.body["batches"], json!([]));
 }

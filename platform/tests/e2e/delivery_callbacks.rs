@@ -58,20 +58,20 @@ fn troubles() -> Vec<Trouble> {
         trouble("reset", answer(Answer::Reset), 2, None, "connection"),
         trouble("500", answer(Answer::Status(500)), 1, Some(500), "answered 500"),
         trouble("404", answer(Answer::Status(404)), 1, Some(404), "answered 404"),
-        trouble("hanging", answer(Answer::Hang), 1, None, "no answer within 1000 ms"),
+        trouble("hanging", answer(Answer::Hang), 1, None, "no response within 1000 ms"),
         trouble(
             "too slow",
             answer(Answer::Slow(Duration::from_millis(3 * TIMEOUT_MS))),
             1,
             None,
-            "no answer within 1000 ms",
+            "no response within 1000 ms",
         ),
         trouble(
             "dripping",
             answer(Answer::Drip(Duration::from_millis(TIMEOUT_MS / 10))),
             1,
             None,
-            "no answer within 1000 ms",
+            "no response within 1000 ms",
         ),
         trouble("redirecting", Does::RedirectToTrap, 1, Some(302), "redirects are not followed"),
         Trouble {
@@ -240,7 +240,7 @@ async fn a_receiver_that_is_gone_is_disabled_and_a_resend_brings_it_back() {
     assert_eq!(deliveries::attempts(&refused).len(), 1, "{refused}");
     assert_eq!(deliveries::attempts(&refused)[0]["status"], 410, "{refused}");
     let log = world.node.log();
-    assert!(log.contains("an endpoint was disabled"), "never silently");
+    assert!(log.contains("disabled a callback endpoint"), "never silently");
 
     // What comes after is held back, and seen to be; the call is made all the same.
     let second = api.notice("13800400210", &json!({})).await;
@@ -311,7 +311,7 @@ async fn private_addresses_are_not_called_unless_the_operator_opens_them() {
             let attempt = &deliveries::attempts(&refused)[0];
             assert_eq!(attempt["status"], Value::Null, "{url}: {attempt}");
             let error = attempt["error"].as_str().unwrap_or_default();
-            assert!(error.contains("may not be called"), "{url}: {attempt}");
+            assert!(error.contains("is blocked"), "{url}: {attempt}");
             let record = world.api.call(&accepted.call_id).await;
             assert_eq!(record["state"], "ended", "{record}");
         }

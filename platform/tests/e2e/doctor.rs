@@ -101,7 +101,7 @@ async fn a_sound_node_is_found_sound_before_its_first_start_and_nothing_is_left_
     assert_eq!(trunk["verdict"], "ok", "{trunk}");
     assert!(trunk["found"]["en"].as_str().unwrap().contains("answers 200 over udp"), "{trunk}");
     let media = check(&report, "media");
-    assert!(media["found"]["en"].as_str().unwrap().contains("packets out"), "{media}");
+    assert!(media["found"]["en"].as_str().unwrap().contains("packets sent"), "{media}");
     assert_eq!(files(place.folder.path()), ["tenant.yaml", "yunling.yaml"]);
 
     let said = command::run(&["doctor", "--lang", "zh", "--config", &place.config()]).await;
@@ -141,14 +141,14 @@ async fn a_running_node_is_asked_and_not_disturbed() {
     assert_eq!(failed(&report), ["rtp_ports"], "{report:#}");
     assert!(!success);
     for (name, words) in [
-        ("node", "healthz says it is well"),
-        ("sip udp", "held by the node that runs"),
-        ("sip tcp", "held by the node that runs"),
+        ("node", "running and healthy"),
+        ("sip udp", "bound by the running node"),
+        ("sip tcp", "bound by the running node"),
         ("database", "schema up to date"),
-        ("database_writes", "a commit takes"),
-        ("secret_key", "only its owner"),
+        ("database_writes", "commit latency"),
+        ("secret_key", "only by its owner"),
         ("trunk carrier-a", "answers 200"),
-        ("callback 127.0.0.1", "can be reached"),
+        ("callback 127.0.0.1", "is reachable"),
     ] {
         let found = &check(&report, name)["found"]["en"];
         assert!(found.as_str().unwrap().contains(words), "{name}: {found}");
@@ -212,7 +212,7 @@ async fn each_fault_is_named_with_what_to_do() {
             nothing,
             "configuration",
             "trunks[0].uri",
-            "correct the documents",
+            "fix the reported documents",
         ),
         (
             "no such folder",
@@ -221,7 +221,7 @@ async fn each_fault_is_named_with_what_to_do() {
             no_change,
             nothing,
             "data_dir",
-            "cannot be made",
+            "cannot be created",
             "change data_dir",
         ),
         (
@@ -271,7 +271,7 @@ async fn each_fault_is_named_with_what_to_do() {
             large,
             nothing,
             "rtp_ports",
-            "the trunks take 50000",
+            "the trunks allow 50000",
             "widen rtp.ports",
         ),
         (
@@ -322,7 +322,7 @@ async fn each_fault_is_named_with_what_to_do() {
             nothing,
             "callback nowhere.invalid",
             "cannot be resolved",
-            "name servers",
+            "DNS servers",
         ),
         (
             "a mail server that is away",
@@ -342,7 +342,7 @@ async fn each_fault_is_named_with_what_to_do() {
             nothing,
             "mail",
             "YL_NO_SUCH_MAIL",
-            "in the doctor's environment",
+            "doctor needs the environment variable",
         ),
         (
             "a certificate of ours that has run out",
@@ -351,7 +351,7 @@ async fn each_fault_is_named_with_what_to_do() {
             no_change,
             run_out,
             "certificate sip.tls",
-            "ran out on 2021-01-01",
+            "expired on 2021-01-01",
             "restart the node",
         ),
         (

@@ -169,5 +169,5 @@ async fn a_collector_that_is_gone_costs_only_spans() {
     assert!(world.node.terminate().await.success());
     assert!(began.elapsed().as_secs() < 20, "stopped after {:?}", began.elapsed());
     let log = world.node.log();
-    assert_eq!(log.matches("the collector did not take all spans").count(), 1, "{log}");
+    assert_eq!(log.matches("failed to export some spans").count(), 1, "{log}");
 }

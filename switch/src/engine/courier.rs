@@ -56,7 +56,7 @@ impl Courier {
             },
             Err(error) => error,
         };
-        tracing::debug!(uri, %error, to = %otherwise.address, "sent to the trunk instead");
+        tracing::debug!(uri, %error, to = %otherwise.address, "sending to the trunk instead");
         self.stack.send(bytes, otherwise).await
     }
 
@@ -123,7 +123,7 @@ fn address(uri: &str, usual: Transport) -> Result<(&str, Option<u16>, Transport)
 
 fn logged<T>(sent: Result<T, Unreachable>) {
     if let Err(error) = sent {
-        tracing::debug!(%error, "a SIP message could not be sent");
+        tracing::debug!(%error, "failed to send a SIP message");
     }
 }
 

@@ -79,13 +79,13 @@ fn record(core: &Core, recording: Recording) {
     if core.media.record(recording) {
         return;
     }
-    tracing::error!(%leg, "a recording cannot be begun: the media threads do not keep up");
+    tracing::error!(%leg, "failed to start a recording: the media threads are overloaded");
     let kind = EventKind::Recorded {
         recording: recording_id,
         duration_ms: 0,
         octets: 0,
         lost_ms: 0,
-        failure: Some("the media threads do not keep up".to_owned()),
+        failure: Some("the media threads are overloaded".to_owned()),
     };
     deliver(core, &leg, owner, kind);
 }
@@ -96,9 +96,9 @@ fn enter(core: &Arc<Core>, leg: &LegId, owner: Owner) -> Option<(LegEnds, Report
         Some(ends) => Some((ends, Report::new(Arc::clone(core), leg.clone(), owner))),
         None => {
             // Fault of the platform: the leg's first Dial has not ended.
-            tracing::error!(%leg, "dialled while it lives");
+            tracing::error!(%leg, "ignored a dial command for an active leg");
             let mut termination = Termination::new(TerminationKind::EngineFault);
-            "the leg was dialled while it lives".clone_into(&mut termination.text);
+            "the leg is already active".clone_into(&mut termination.text);
             let figures = MediaFigures::default();
             deliver(core, leg, owner, EventKind::Ended { termination, figures });
             None
@@ -108,7 +108,7 @@ fn enter(core: &Arc<Core>, leg: &LegId, owner: Owner) -> Option<(LegEnds, Report
 
 fn hand_over(core: &Core, leg: &LegId, command: LegCommand) {
     let Err((owner, command)) = core.registry.hand_over(leg, command) else { return };
-    tracing::error!(%leg, "the leg's command queue is full: a command is dropped");
+    tracing::error!(%leg, "dropped a command: the leg's command queue is full");
     figures::command_dropped();
     if let LegCommand::Play(play, ..) = command {
         deliver(core, leg, owner, EventKind::PlayFinished { play, end: PlayEnd::Refused });

@@ -21,14 +21,14 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
     let mut report = ReapReport::new(Arc::clone(&core), leg.clone(), owner);
     if core.registry.is_live(&leg) {
         // Fault of the platform: the leg is nobody's orphan.
-        tracing::error!(%leg, "reaped while it lives");
+        tracing::error!(%leg, "ignored a reap command for an active leg");
         return;
     }
     let is_phone = matches!(orphan, Orphan::Phone { .. });
     let Reached { target: trunk, party, servers, .. } = match reach(&core, &leg, &orphan).await {
         Ok(reached) => reached,
         Err(error) => {
-            tracing::warn!(%error, "an orphan's peer cannot be reached");
+            tracing::warn!(%error, "the peer of an orphaned call is unreachable");
             let mut termination = Termination::new(TerminationKind::Unreachable);
             termination.text = error.to_string().chars().take(128).collect();
             return report.reaped(ReapOutcome::Unknown(termination));
@@ -74,7 +74,7 @@ pub(super) async fn run(core: Arc<Core>, leg: LegId, owner: Owner, orphan: Orpha
                     // A phone's Contact may be behind a NAT.
                     let hop = if is_phone { Hop::Back(trunk) } else { hop };
                     if let Err(error) = core.courier.send(&bytes, &hop).await {
-                        tracing::debug!(%leg, %error, "an orphan's peer cannot be reached");
+                        tracing::debug!(%leg, %error, "the peer of an orphaned call is unreachable");
                     }
                 }
                 Output::ForeignChallenge(source) => figures::foreign_challenge(source),

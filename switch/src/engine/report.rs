@@ -55,7 +55,7 @@ impl Report {
 impl Drop for Report {
     fn drop(&mut self) {
         let mut termination = Termination::new(TerminationKind::EngineFault);
-        "the engine ended before the leg".clone_into(&mut termination.text);
+        "the engine stopped before the leg ended".clone_into(&mut termination.text);
         self.ended(termination, MediaFigures::default());
     }
 }

@@ -149,7 +149,7 @@ impl MediaPlane {
         if let Some(shard) = self.homes.shard_of(owner)
             && !self.shards[shard].send(Command::StopRecording(id))
         {
-            tracing::error!(?id, "a recording runs on until its legs end: its shard is too busy");
+            tracing::error!(?id, "failed to stop a recording because its shard is overloaded; it ends with its legs");
         }
     }
 
@@ -181,7 +181,7 @@ impl MediaPlane {
         }
         for thread in self.threads.lock().drain(..) {
             if thread.join().is_err() {
-                tracing::error!("a media thread had panicked");
+                tracing::error!("a media thread panicked");
             }
         }
         if let Some(recorder) = self.recorder.lock().take() {
@@ -232,13 +232,13 @@ pub(crate) enum MediaStartError {
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NoPorts {
     /// Every pair is in use or in quarantine: the node is full, or `rtp.ports` too small.
-    #[error("every RTP port pair of {}-{} is in use or was freed a moment ago", .0.start(), .0.end())]
+    #[error("all RTP port pairs in {}-{} are in use or were just released", .0.start(), .0.end())]
     AllTaken(RangeInclusive<u16>),
     /// Fault of this machine: sockets cannot be made, or other programs sit on the ports.
     #[error("cannot bind RTP ports: {0}")]
     Socket(io::Error),
     /// The shard does not keep up with its commands: too much work for this node.
-    #[error("the media threads do not keep up")]
+    #[error("the media threads are overloaded")]
     Stalled,
     /// The plane is closed, or its threads have died.
     #[error("the media plane is stopped")]

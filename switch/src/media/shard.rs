@@ -147,7 +147,7 @@ impl Shard {
     pub(super) fn run(mut self) {
         if catch_unwind(AssertUnwindSafe(|| self.serve())).is_err() {
             // The hook has printed where. Opens go to the other shards from here on.
-            tracing::error!(shard = self.number, "a media thread panicked; its legs are ended");
+            tracing::error!(shard = self.number, "a media thread panicked; ending its legs");
         }
         self.queue.close();
         while let Ok(command) = self.queue.try_recv() {
@@ -286,7 +286,7 @@ impl Shard {
         let watched = self.poll.watch(seat, &leg);
         self.seats[seat as usize] = Some(Seat::Live(leg));
         if let Err(error) = watched {
-            tracing::error!(%error, "cannot watch a leg's sockets; the leg is ended");
+            tracing::error!(%error, "failed to poll a leg's sockets; ending the leg");
             self.end(seat);
         }
     }
@@ -518,7 +518,7 @@ impl Shard {
                     self.settle_takes();
                 }
                 if catch_unwind(AssertUnwindSafe(|| leg.end())).is_err() {
-                    tracing::error!(shard = self.number, "a leg's media panicked at its end");
+                    tracing::error!(shard = self.number, "a leg's media panicked while closing");
                 }
                 self.seats[seat as usize] = Some(Seat::Ended(leg.into_ended()));
             }

@@ -123,7 +123,7 @@ impl Takes {
         }
         if !self.ended.is_empty() {
             let recordings = self.ended.len();
-            tracing::error!(recordings, "the recorder had no room for the end of recordings");
+            tracing::error!(recordings, "failed to finish recordings: the recorder's queue is full");
         }
     }
 

@@ -40,7 +40,7 @@ pub fn repair(folder: &Path) -> io::Result<Vec<Repaired>> {
                 match mend(&path) {
                     Ok(one) => repaired.push(one),
                     Err(error) => {
-                        tracing::error!(path = %path.display(), %error, "an unfinished recording cannot be mended");
+                        tracing::error!(path = %path.display(), %error, "failed to repair an unfinished recording");
                     }
                 }
             }

@@ -84,7 +84,7 @@ impl Recorder {
         if let Some(thread) = self.thread.lock().take()
             && thread.join().is_err()
         {
-            tracing::error!("the recorder's thread had panicked");
+            tracing::error!("the recorder thread panicked");
         }
     }
 }
@@ -126,7 +126,7 @@ impl Files {
                 self.open.insert(recording, Open { owner, file });
             }
             Err(error) => {
-                tracing::error!(path = %path.display(), %error, "a recording cannot be begun");
+                tracing::error!(path = %path.display(), %error, "failed to start a recording");
                 self.tell(owner, recording, (0, 0), Some(error.to_string()));
             }
         }
@@ -141,7 +141,7 @@ impl Files {
     ) {
         let Some(open) = self.open.get_mut(&recording) else { return };
         if let Err(error) = grow(&mut open.file) {
-            tracing::error!(?recording, %error, "a recording cannot go on");
+            tracing::error!(?recording, %error, "failed to write a recording");
             self.finish(recording, 0, Some(error.to_string()));
         }
     }
@@ -151,7 +151,7 @@ impl Files {
         match file.finish() {
             Ok(octets) => self.tell(owner, recording, (octets, lost_ms), failure),
             Err(error) => {
-                tracing::error!(?recording, %error, "a recording cannot be completed");
+                tracing::error!(?recording, %error, "failed to finish a recording");
                 let failure = failure.unwrap_or_else(|| error.to_string());
                 self.tell(owner, recording, (0, lost_ms), Some(failure));
             }

@@ -45,9 +45,9 @@ pub(crate) enum Unusable {
     Malformed,
     #[error("the peer's session description refuses audio or has none over RTP/AVP")]
     NoAudio,
-    #[error("the peer speaks none of the codecs that we offered")]
+    #[error("the peer supports none of the offered codecs")]
     NoCommonCodec,
-    #[error("the peer's session description has no address to send to")]
+    #[error("the peer's session description has no media address")]
     NoAddress,
     /// A browser's description lacks what WebRTC needs.
     #[error("the peer's session description has no ICE credentials or SHA-256 fingerprint")]

@@ -26,13 +26,13 @@ enum Place {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Refusal {
     /// The response is no 401 or 407.
-    #[error("was not a challenge")]
+    #[error("did not send a challenge")]
     NoChallenge,
-    #[error("asks for a password, and none is set for it")]
+    #[error("requires a password, but none is configured")]
     NoPassword,
-    #[error("refuses the user name or the password that are set for it")]
+    #[error("rejected the configured username or password")]
     Refused,
-    #[error("calls every nonce stale that it gave itself")]
+    #[error("rejects its own nonces as stale")]
     Loop,
     #[error(transparent)]
     Unspoken(#[from] Unspoken),
@@ -246,20 +246,20 @@ mod tests {
     fn what_stands_in_the_way_is_told() {
         let fresh = "Digest realm=\"r\", nonce=\"1\"";
         let rows = [
-            (None, 401, fresh, "asks for a password, and none is set for it"),
-            (Some(()), 403, fresh, "was not a challenge"),
-            (Some(()), 401, "Basic realm=\"r\"", "sends no digest challenge that can be read"),
+            (None, 401, fresh, "requires a password, but none is configured"),
+            (Some(()), 403, fresh, "did not send a challenge"),
+            (Some(()), 401, "Basic realm=\"r\"", "sent no valid digest challenge"),
             (
                 Some(()),
                 407,
                 "Digest realm=\"r\", nonce=\"1\", algorithm=SHA-512-256",
-                "asks for the digest algorithm SHA-512-256; MD5 and SHA-256 are spoken here",
+                "requires the digest algorithm SHA-512-256; only MD5 and SHA-256 are supported",
             ),
             (
                 Some(()),
                 401,
                 "Digest realm=\"r\", nonce=\"1\", qop=\"auth-int\"",
-                "asks for the digest protection auth-int; auth is spoken here",
+                "requires the digest qop auth-int; only auth is supported",
             ),
         ];
         for (password, status, challenge, expected) in rows {

@@ -32,13 +32,13 @@ impl Hash {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Unspoken {
     /// Another scheme, or no realm or nonce in it.
-    #[error("sends no digest challenge that can be read")]
+    #[error("sent no valid digest challenge")]
     Unreadable,
     /// An algorithm that we do not have.
-    #[error("asks for the digest algorithm {0}; MD5 and SHA-256 are spoken here")]
+    #[error("requires the digest algorithm {0}; only MD5 and SHA-256 are supported")]
     Algorithm(String),
     /// A `qop` without `auth`.
-    #[error("asks for the digest protection {0}; auth is spoken here")]
+    #[error("requires the digest qop {0}; only auth is supported")]
     Protection(String),
 }
 

@@ -121,10 +121,10 @@ async fn keep_registered(
             }
             Ok(outcome) => {
                 let text = outcome.text();
-                tracing::warn!(trunk = %plan.name, text, "not unregistered: it will run out");
+                tracing::warn!(trunk = %plan.name, text, "failed to unregister; the registration will expire");
             }
             Err(_elapsed) => {
-                tracing::warn!(trunk = %plan.name, "not unregistered in time: it will run out");
+                tracing::warn!(trunk = %plan.name, "unregistering timed out; the registration will expire");
             }
         }
     }
@@ -137,7 +137,7 @@ fn log_registration(plan: &TrunkPlan, event: &TrunkEventKind) {
             tracing::debug!(trunk = %plan.name, expires_s, "registered");
         }
         TrunkEventKind::NotRegistered { sip_code, text, retry_ms } => {
-            tracing::warn!(trunk = %plan.name, sip_code, text, retry_ms, "not registered");
+            tracing::warn!(trunk = %plan.name, sip_code, text, retry_ms, "registration failed");
         }
         TrunkEventKind::Alive { .. } | TrunkEventKind::Silent { .. } => {}
     }
@@ -164,7 +164,7 @@ async fn keep_probed(office: &Office, plan: &TrunkPlan, leave: &Leave) {
         let event = probe.on_outcome(&ended.outcome, ended.round_trip, Instant::now(), chance());
         figures::probed(&plan.name, &event);
         if let TrunkEventKind::Silent { text, times: 1, .. } = &event {
-            tracing::warn!(trunk = %plan.name, text, "the trunk shows no sign of life");
+            tracing::warn!(trunk = %plan.name, text, "the trunk is not responding");
         }
         report(office, plan, event);
     }

@@ -124,7 +124,7 @@ impl Trunks {
         for plan in plans {
             let is_changed = changed.iter().any(|other| other.name == plan.name);
             if is_changed || state.kept.contains_key(&plan.name) {
-                tracing::error!(trunk = %plan.name, "a trunk is planned twice: the first one counts");
+                tracing::error!(trunk = %plan.name, "duplicate trunk definition; using the first");
                 continue;
             }
             match before.remove(&plan.name) {
@@ -190,7 +190,7 @@ impl Trunks {
             }
         };
         if timeout(patience, gone).await.is_err() {
-            tracing::warn!("closing over trunks that could not be unregistered in time");
+            tracing::warn!("shutting down with trunks that did not unregister in time");
         }
     }
 }
@@ -223,7 +223,7 @@ async fn supervise(office: &Office, plan: &TrunkPlan, leave: &Leave) {
         // The hook has printed where.
         tracing::error!(
             trunk = %plan.name,
-            "the keeper of a trunk panicked, by a fault of the engine's: it is begun anew"
+            "a trunk's monitoring task panicked; restarting it"
         );
         figures::keeper_panicked();
         if began.elapsed() > LONGEST_PAUSE {

@@ -36,9 +36,9 @@ impl Outcome {
         match self {
             Self::Answered(answer) => answer.phrase.clone(),
             Self::Refused { text, .. } => format!("the trunk {text}"),
-            Self::Silent => "no answer came".to_owned(),
+            Self::Silent => "no response".to_owned(),
             Self::Unreachable(text) => text.clone(),
-            Self::ConnectionLost => "the connection was lost before an answer came".to_owned(),
+            Self::ConnectionLost => "the connection was lost before a response".to_owned(),
         }
     }
 

@@ -90,9 +90,9 @@ mod tests {
         let silences = [
             (answered(503), Some(503), "p"),
             (answered(408), Some(408), "p"),
-            (Outcome::Silent, None, "no answer came"),
+            (Outcome::Silent, None, "no response"),
             (Outcome::Unreachable("why".into()), None, "why"),
-            (Outcome::ConnectionLost, None, "the connection was lost before an answer came"),
+            (Outcome::ConnectionLost, None, "the connection was lost before a response"),
         ];
         for (times, (outcome, sip_code, text)) in (1..).zip(silences) {
             let event = probe.on_outcome(&outcome, trip, now, u64::MAX);

@@ -134,7 +134,7 @@ impl Registration {
     fn registered(&mut self, answer: &Answer, now: Instant, random: u64) -> TrunkEventKind {
         let expires_s = answer.expires_s.unwrap_or(self.asked_s);
         if expires_s == 0 {
-            let text = "the registrar says yes, but keeps no registration of ours".to_owned();
+            let text = "the registrar accepted the request but did not store the registration".to_owned();
             return self.refused(Some(answer.code), text, now, random);
         }
         (self.failures, self.raised) = (0, false);
@@ -197,20 +197,19 @@ impl Registration {
         let Answer { code, phrase, .. } = answer;
         match code {
             300..400 => {
-                let to = answer.contact.as_deref().unwrap_or("somewhere else");
+                let to = answer.contact.as_deref().unwrap_or("another address");
                 format!(
-                    "the registrar sends us to {to}, which is not followed: name it as the trunk's host"
+                    "the registrar redirects to {to}, and redirects are not followed: set it as the trunk's host"
                 )
             }
             403 => format!(
-                "the registrar forbids it ({phrase}): it does not like the user name, the password \
-                 or our address"
+                "the registrar refused the registration ({phrase}): check the username, password and source address"
             ),
             404 => format!("the registrar does not know the user {} ({phrase})", self.user),
             423 => {
                 let wanted = answer.min_expires_s.map_or("more".to_owned(), |s| s.to_string());
                 format!(
-                    "the registrar wants registrations of {wanted} s, and refuses {}",
+                    "the registrar requires an expiry of {wanted} s and refuses {}",
                     self.asked_s
                 )
             }
@@ -297,13 +296,13 @@ mod tests {
             (
                 Outcome::Refused {
                     sip_code: 401,
-                    text: "refuses the user name or the password that are set for it".into(),
+                    text: "rejected the configured username or password".into(),
                 },
-                "the trunk refuses the user name or the password",
+                "the trunk rejected the configured username or password",
             ),
             (
                 Outcome::Answered(answer(403)),
-                "the registrar forbids it (phrase 403): it does not like the user name, the password",
+                "the registrar refused the registration (phrase 403): check the username, password",
             ),
             (
                 Outcome::Answered(answer(404)),
@@ -311,22 +310,22 @@ mod tests {
             ),
             (
                 Outcome::Answered(Answer { contact, ..answer(302) }),
-                "the registrar sends us to sip:other.example",
+                "the registrar redirects to sip:other.example",
             ),
             (Outcome::Answered(answer(405)), "phrase 405"),
             (
                 Outcome::Answered(Answer { expires_s: Some(0), ..answer(200) }),
-                "the registrar says yes, but",
+                "the registrar accepted the request but",
             ),
             (
                 Outcome::Answered(Answer { min_expires_s: Some(10), ..answer(423) }),
-                "the registrar wants registrations of 10 s, and refuses 600",
+                "the registrar requires an expiry of 10 s and refuses 600",
             ),
             (
                 Outcome::Answered(Answer { min_expires_s: Some(u32::MAX), ..answer(423) }),
-                "the registrar wants registrations of 4294967295 s",
+                "the registrar requires an expiry of 4294967295 s",
             ),
-            (Outcome::Answered(answer(423)), "the registrar wants registrations of more s"),
+            (Outcome::Answered(answer(423)), "the registrar requires an expiry of more s"),
             (Outcome::Answered(answer(603)), "phrase 603"),
         ];
         for (outcome, begin) in rows {

@@ -71,7 +71,7 @@ pub(crate) async fn enable(
     Address { receiver, account, url }: &Address,
     now: Micros,
 ) -> Result<(), StoreError> {
-    let reason = "it acknowledged a callback that was re-sent";
+    let reason = "a resent callback succeeded";
     for enabled in platform_side::enable_both(tx, account, *receiver, url).await? {
         let object = (account, enabled.id, enabled.url.as_str());
         append(tx, object, "endpoint.enable", reason, now).await?;

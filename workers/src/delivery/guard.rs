@@ -38,7 +38,7 @@ pub(crate) struct Guard {
 
 /// An address that callbacks may not reach.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{address} ({what}) may not be called; the operator opens ranges in callbacks.allow")]
+#[error("{address} ({what}) is blocked: the operator can allow it in callbacks.allow")]
 pub(crate) struct Forbidden {
     address: IpAddr,
     what: &'static str,
@@ -185,7 +185,7 @@ mod tests {
         let refused = Guard::new(Vec::new()).check("169.254.169.254".parse().unwrap()).unwrap_err();
         assert_eq!(
             refused.to_string(),
-            "169.254.169.254 (link-local) may not be called; the operator opens ranges in callbacks.allow"
+            "169.254.169.254 (link-local) is blocked: the operator can allow it in callbacks.allow"
         );
     }
 }

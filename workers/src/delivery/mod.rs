@@ -89,7 +89,7 @@ impl Deliveries {
         let guard = Guard::new(callbacks.allow.iter().map(|range| range.0).collect());
         let sender = Sender::new(guard, callbacks.timeout_ms).map_err(|error| {
             StoreError::Configuration {
-                what: format!("the HTTP client of callbacks: {error}"),
+                what: format!("failed to create the callback HTTP client: {error}"),
                 expected: "a TLS library that starts",
             }
         })?;

@@ -100,7 +100,7 @@ async fn apply(tx: &DatabaseTransaction, record: &Record) -> Result<(), StoreErr
     // attempt is kept all the same and the change stands.
     record_failure(tx, id, record.version, &record.attempt, after).await?;
     if record.next == Next::Disable {
-        let reason = "the receiver answered 410: it wants no more callbacks at this address";
+        let reason = "the receiver returned 410 Gone";
         alarm::disable_address(tx, delivery, reason, record.ended_at).await?;
     }
     Ok(())

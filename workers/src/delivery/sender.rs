@@ -127,10 +127,10 @@ impl Sender {
         secrets: Option<&[WebhookSecret]>,
     ) -> Result<Url, (Outcome, String)> {
         match secrets {
-            None => Err((Outcome::Failed, "not sent: the application is gone".to_owned())),
+            None => Err((Outcome::Failed, "not sent: the application was deleted".to_owned())),
             Some([]) => Err((
                 Outcome::Unsigned,
-                "not sent: the application has no webhook secret that can be used".to_owned(),
+                "not sent: the application has no usable signing secret".to_owned(),
             )),
             Some(_) => self.allowed(url).map_err(|refusal| (Outcome::Failed, refusal)),
         }
@@ -146,7 +146,7 @@ impl Sender {
             Some(Host::Ipv4(address)) => self.guard.check(address.into()),
             Some(Host::Ipv6(address)) => self.guard.check(address.into()),
             Some(Host::Domain(_)) => Ok(()),
-            None => return Err("not sent: url: it names no host".to_owned()),
+            None => return Err("not sent: url: the host is missing".to_owned()),
         };
         literal.map(|()| url).map_err(|forbidden| format!("not sent: {forbidden}"))
     }
@@ -178,7 +178,7 @@ impl Sender {
     /// Why there was no answer.
     fn judge(&self, error: &reqwest::Error) -> (Outcome, String) {
         if error.is_timeout() {
-            return (Outcome::Failed, format!("no answer within {} ms", self.timeout_ms));
+            return (Outcome::Failed, format!("no response within {} ms", self.timeout_ms));
         }
         let mut deepest: &dyn std::error::Error = error;
         while let Some(source) = deepest.source() {
@@ -203,11 +203,11 @@ async fn read_answer(mut response: Response, attempt: DeliveryAttempt) -> Report
     let status = response.status();
     let (outcome, error) = match status.as_u16() {
         200..=299 => (Outcome::Acknowledged, None),
-        410 => (Outcome::Gone, Some("answered 410: wanted no more".to_owned())),
+        410 => (Outcome::Gone, Some("returned 410: the URL is disabled".to_owned())),
         code @ 300..=399 => {
-            (Outcome::Failed, Some(format!("answered {code}: redirects are not followed")))
+            (Outcome::Failed, Some(format!("returned {code}: redirects are not followed")))
         }
-        code => (Outcome::Failed, Some(format!("answered {code}"))),
+        code => (Outcome::Failed, Some(format!("returned {code}"))),
     };
     let retry_after = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok());
     let retry_after_ms = retry_after.and_then(|value| retry_after::parse(value, attempt.at));

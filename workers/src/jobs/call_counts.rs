@@ -20,7 +20,7 @@ impl Job for CallCounts {
 
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let counted = cdrs::count(context.app()).await?;
-        tracing::debug!(counted, "calls were added up");
+        tracing::debug!(counted, "call statistics updated");
         Ok(())
     }
 }

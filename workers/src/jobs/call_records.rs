@@ -22,13 +22,13 @@ impl Job for CallRecords {
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let cancelled = system::cancel_leftovers(context.app()).await?;
         if cancelled > 0 {
-            tracing::info!(cancelled, "what deleted accounts had left unfinished was cancelled");
+            tracing::info!(cancelled, "cancelled unfinished work of deleted accounts");
         }
         let calls = cdrs::expire(context.app()).await?;
         // After their calls' records.
         let campaigns = campaigns::expire::run(context.app()).await?;
         if calls > 0 || campaigns > 0 {
-            tracing::info!(calls, campaigns, "call records and campaigns were deleted");
+            tracing::info!(calls, campaigns, "deleted expired call records and campaigns");
         }
         Ok(())
     }

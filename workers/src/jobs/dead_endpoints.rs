@@ -22,7 +22,7 @@ const DEAD_MS: i64 = 5 * DAY_MS;
 const LATELY_MS: i64 = 4 * DAY_MS;
 /// Failures in a row that make an endpoint worth a look: the first day of one retry schedule.
 const SUSPICIOUS_FAILURES: u32 = 8;
-const REASON: &str = "every attempt of the last 5 days failed";
+const REASON: &str = "every attempt in the last 5 days failed";
 
 /// Carries nothing.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]

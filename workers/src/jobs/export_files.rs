@@ -19,8 +19,8 @@ pub(crate) async fn expire(context: JobContext, stopping: CancellationToken) {
     while stopping.run_until_cancelled(tick.tick()).await.is_some() {
         match exports::expire(context.app()).await {
             Ok(0) => {}
-            Ok(files) => tracing::info!(files, "exports were deleted"),
-            Err(error) => tracing::warn!(%error, "exports whose time is over are still kept"),
+            Ok(files) => tracing::info!(files, "deleted expired exports"),
+            Err(error) => tracing::warn!(%error, "failed to delete expired exports"),
         }
     }
 }

@@ -18,7 +18,7 @@ pub(crate) async fn show(context: JobContext, stopping: CancellationToken) {
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
     while stopping.run_until_cancelled(tick.tick()).await.is_some() {
         if let Err(error) = show_once(&context).await {
-            tracing::warn!(%error, "the jobs' figures cannot be read");
+            tracing::warn!(%error, "failed to read job statistics");
         }
     }
 }

@@ -74,7 +74,7 @@ impl Jobs {
         self.stopping.cancel();
         finish(&mut self.tasks).await;
         if let Err(error) = jobs::leave(&self.app).await {
-            tracing::warn!(%error, "what was dropped is taken for work that its process died of");
+            tracing::warn!(%error, "abandoned jobs will be recovered as interrupted");
         }
     }
 }
@@ -128,7 +128,6 @@ async fn finish(tasks: &mut JoinSet<()>) {
 
 fn left_to_the_operator(pending: usize) -> StoreError {
     StoreError::Schema(format!(
-        "{pending} changes of the job library's tables are still to be applied, and \
-         `database.migrate: manual` leaves that to the operator: run `yunling migrate --config FILE`"
+        "{pending} job table migrations are pending and `database.migrate` is `manual`: run `yunling migrate --config FILE`"
     ))
 }

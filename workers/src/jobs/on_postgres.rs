@@ -56,7 +56,7 @@ pub(super) async fn migrate(pool: &PgPool) -> Result<(), String> {
     migrator
         .run(pool)
         .await
-        .map_err(|error| format!("{error} (they need the extensions hstore and pgcrypto)"))
+        .map_err(|error| format!("{error} (the extensions hstore and pgcrypto are required)"))
 }
 
 /// How many of the library's migrations are still to be applied.

@@ -63,7 +63,7 @@ pub async fn list_queues(app: &App, _operator: &Operator) -> Result<Vec<Queue>, 
 pub async fn run_now(app: &App, operator: &Operator, queue: &str) -> Result<(), AppError> {
     let unknown = || {
         let names = KINDS.map(|kind| kind.queue).join(", ");
-        AppError::new(NOT_FOUND).with_detail(format!("there is no such queue; there are: {names}"))
+        AppError::new(NOT_FOUND).with_detail(format!("queue not found: expected one of {names}"))
     };
     let kind = Kind::named(queue).ok_or_else(unknown)?;
     push(app, kind, json!({})).await?;

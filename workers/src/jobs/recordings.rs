@@ -23,7 +23,7 @@ impl Job for Recordings {
     async fn run(self, context: JobContext) -> Result<(), StoreError> {
         let deleted = recordings::expire(context.app(), RecordingPlace::Objects).await?;
         if deleted > 0 {
-            tracing::info!(deleted, "recordings were deleted from the object store");
+            tracing::info!(deleted, "deleted expired recordings from the object store");
         }
         Ok(())
     }

@@ -60,7 +60,7 @@ impl Job for Retention {
         let jobs = purge_jobs(&context, now).await?;
         // SQLite scans tables that it has an index for, until it has seen some of their rows.
         if let Err(error) = context.app().store().analyze().await {
-            tracing::warn!(%error, "the planner's statistics were not refreshed: searches may be slow");
+            tracing::warn!(%error, "failed to refresh the query planner's statistics: searches may be slow");
         }
         tracing::info!(
             keys,
@@ -70,7 +70,7 @@ impl Job for Retention {
             contexts,
             requests,
             jobs,
-            "what had served its time was removed"
+            "retention cleanup finished"
         );
         Ok(())
     }
@@ -156,5 +156,5 @@ async fn purge_jobs(context: &JobContext, now: Micros) -> Result<u64, StoreError
         JobPool::Sqlite(pool) => on_sqlite::purge(pool, now).await,
         JobPool::Postgres(pool) => on_postgres::purge(pool, now).await,
     };
-    purged.map_err(|error| StoreError::Statement(format!("the job library's tables: {error}")))
+    purged.map_err(|error| StoreError::Statement(format!("job tables: {error}")))
 }

@@ -20,7 +20,7 @@ pub(crate) async fn keep<J: Job>(context: JobContext, stopping: CancellationToke
             tracing::warn!(
                 queue = J::QUEUE,
                 error,
-                "a job was not pushed; the next slot's will be"
+                "failed to enqueue a scheduled job; it runs at the next interval"
             );
         }
     }

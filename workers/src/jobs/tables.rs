@@ -16,7 +16,7 @@ pub async fn migrate(store: &Store) -> Result<(), StoreError> {
     let Err(error) = migrated else { return Ok(()) };
     let advice = prerequisites::advice(store.reader()).await;
     let advice = advice.map(|advice| format!("; {advice}")).unwrap_or_default();
-    Err(StoreError::Schema(format!("the job library's tables: {error}{advice}")))
+    Err(StoreError::Schema(format!("job tables: {error}{advice}")))
 }
 
 /// How many changes of them are still to be applied.
@@ -35,6 +35,6 @@ pub async fn pending(store: &Store) -> Result<usize, StoreError> {
 pub(super) fn unreadable(error: sqlx::Error) -> StoreError {
     StoreError::Unavailable {
         reason: Unavailability::NoConnection,
-        detail: format!("the job library's tables: {error}"),
+        detail: format!("job tables: {error}"),
     }
 }

@@ -69,7 +69,7 @@ pub(crate) async fn work<J: Job>(context: JobContext, stopping: CancellationToke
             }
         };
         if let Err(error) = ended {
-            tracing::warn!(queue = J::QUEUE, %error, "a worker ended; it is started again");
+            tracing::warn!(queue = J::QUEUE, %error, "a worker stopped; restarting it");
             metrics::counter!("yunling_job_workers_restarted_total", "queue" => J::QUEUE)
                 .increment(1);
         }
@@ -114,7 +114,7 @@ async fn run<J: Job>(job: J, context: Data<JobContext>) -> Result<(), BoxDynErro
     match unfinished {
         None => Ok(()),
         Some(unfinished) => {
-            tracing::warn!(queue = J::QUEUE, %unfinished, "a job was not done; it comes again");
+            tracing::warn!(queue = J::QUEUE, %unfinished, "a job failed; it will be retried");
             Err(unfinished.into())
         }
     }
@@ -134,6 +134,6 @@ async fn again<J: Job>(context: &JobContext, job: J, attempts: u32) {
         run_at_s: u64::try_from(at_s).ok(),
     };
     if let Err(error) = context.push(vec![job]).await {
-        tracing::warn!(queue = J::QUEUE, error, "a job is not tried again before its next slot");
+        tracing::warn!(queue = J::QUEUE, error, "a job failed; it runs again at the next interval");
     }
 }

@@ -11,12 +11,12 @@ async fn private_addresses_are_refused_as_literals_and_as_names() {
     let deliveries = world.start_with(&settings);
     let port = receiver.address.port();
     let urls = [
-        (format!("http://127.0.0.1:{port}/"), "127.0.0.1 (loopback) may not be called"),
+        (format!("http://127.0.0.1:{port}/"), "127.0.0.1 (loopback) is blocked"),
         // Other spellings of the same address.
-        (format!("http://2130706433:{port}/"), "127.0.0.1 (loopback) may not be called"),
-        (format!("http://0x7f.1:{port}/"), "127.0.0.1 (loopback) may not be called"),
+        (format!("http://2130706433:{port}/"), "127.0.0.1 (loopback) is blocked"),
+        (format!("http://0x7f.1:{port}/"), "127.0.0.1 (loopback) is blocked"),
         (format!("http://[::ffff:127.0.0.1]:{port}/"), "IPv4 mapped into IPv6"),
-        (format!("http://localhost:{port}/"), "may not be called"),
+        (format!("http://localhost:{port}/"), "is blocked"),
         ("http://169.254.169.254/latest/meta-data/".to_owned(), "link-local"),
         (format!("ftp://127.0.0.1:{port}/"), "expected http or https"),
         ("nonsense".to_owned(), "not sent: url"),

@@ -103,7 +103,7 @@ async fn every_answer_is_understood_and_kept() {
             answer: Answer::Status(410, "", "gone"),
             state: Disabled,
             status: Some(410),
-            error: "answered 410",
+            error: "returned 410",
             head: Some("gone"),
             wait_ms: None,
         },
@@ -122,7 +122,7 @@ async fn every_answer_is_understood_and_kept() {
             None,
             soon,
         ),
-        failed(Answer::Hang, None, "no answer within 500 ms", None, soon),
+        failed(Answer::Hang, None, "no response within 500 ms", None, soon),
         failed(Answer::Reset, None, "the connection broke", None, (1_000, 1_100)),
         failed(
             Answer::Status(429, "retry-after: 120\r\n", ""),
@@ -220,7 +220,7 @@ async fn nothing_is_sent_for_an_application_that_is_gone() {
     world.cause(vec![event]).await;
     let (delivery, attempts) = world.attempts("1", 1).await;
     assert_eq!(delivery.state, DeliveryState::Pending);
-    assert!(attempts[0].error.as_deref().unwrap_or_default().contains("application is gone"));
+    assert!(attempts[0].error.as_deref().unwrap_or_default().contains("application was deleted"));
     assert_eq!(receiver.count(), 0);
     deliveries.stop().await;
 }

@@ -83,7 +83,7 @@ async fn administrators_get_one_mail_when_a_receivers_urls_are_disabled() {
     assert_eq!(recipients, ["admin@example.com"]);
     let text = letters[0].text.expose();
     assert!(
-        text.contains(&receiver.address.to_string()) && text.contains("answered 410"),
+        text.contains(&receiver.address.to_string()) && text.contains("returned 410"),
         "{text}"
     );
     assert!(!text.contains("key=1"), "{text}");

@@ -137,7 +137,7 @@ async fn an_endpoint_that_fails_for_days_is_disabled_with_an_alarm() {
         .await;
     let audit = world.audit().await;
     assert_eq!(audit[0].action, "endpoint.disable");
-    assert_eq!(audit[0].detail["reason"], "every attempt of the last 5 days failed");
+    assert_eq!(audit[0].detail["reason"], "every attempt in the last 5 days failed");
     workers.stop().await;
 }
 

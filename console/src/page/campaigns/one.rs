@@ -176,7 +176,8 @@ fn fate(one: &CampaignNumber) -> AnyView {
         None if one.state == "out" => (Tone::Busy, t("正在呼叫", "In progress")),
         None => (Tone::Plain, t("等待", "Waiting")),
     };
-    let why = one.rule.clone().map(|rule| view! { <code class="soft">{rule}</code> });
+    let why = one.rule.as_deref().map(|rule| crate::words::call_rule(rule).to_owned());
+    let why = why.map(|why| view! { <span class="soft">{why}</span> });
     view! { <span class="stack">{badge(tone, word)}{why}</span> }.into_any()
 }
 
@@ -203,7 +204,7 @@ pub(super) fn settings(campaign: Load<Campaign>) -> AnyView {
 pub(super) fn rules(rules: Vec<(String, u32)>) -> AnyView {
     let columns = vec![
         column(t("规则", "Rule"), "", |(rule, _): &(String, u32)| {
-            view! { <code>{rule.clone()}</code> }.into_any()
+            crate::words::call_rule(rule).to_owned().into_any()
         }),
         column(t("号码", "Numbers"), "num", |(_, count)| (*count).into_any()),
     ];

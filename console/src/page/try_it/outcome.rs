@@ -55,10 +55,7 @@ pub fn of_voice(answer: Envelope) -> Result<String, Failure> {
 pub fn of_click(answer: ConversationEnvelope) -> Result<String, Failure> {
     match answer.status_code.as_str() {
         "00000" => Ok(answer.conversation_sid.unwrap_or_default()),
-        code => Err(Failure::told(
-            &format!("{} ({code})", answer.status_msg),
-            answer.error_detail.as_deref().unwrap_or_default(),
-        )),
+        code => Err(Failure::of_call(code.to_owned(), &answer.status_msg, answer.error_detail)),
     }
 }
 

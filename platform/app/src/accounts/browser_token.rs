@@ -151,7 +151,7 @@ fn sign(
         agent_no: wish.agent_no.clone(),
     };
     let claims = serde_json::to_vec(&claims).map_err(|error| {
-        tracing::error!(%error, "a browser token's claims are no JSON");
+        tracing::error!(%error, "failed to serialise a browser token's claims");
         AppError::new(INTERNAL)
     })?;
     let body = URL_SAFE_NO_PAD.encode(claims);
@@ -182,7 +182,7 @@ pub fn check(
     path_application: &str,
 ) -> Result<(Principal, Page), AppError> {
     let unknown =
-        || AppError::new(UNAUTHORIZED).with_detail("the browser token is not valid (any more)");
+        || AppError::new(UNAUTHORIZED).with_detail("the browser token is invalid or expired");
     let claims = read(app, token).ok_or_else(unknown)?;
     if app.clock().now().second() >= claims.expires_s {
         return Err(AppError::new(TOKEN_EXPIRED));
@@ -194,7 +194,7 @@ pub fn check(
     let account = directory.account(&id).ok_or_else(unknown)?;
     if path_account != id.as_str() {
         return Err(AppError::new(ACCOUNT_MISMATCH)
-            .with_detail("the account in the path is not the browser token's"));
+            .with_detail("the account in the path does not match the browser token"));
     }
     if account.suspended {
         return Err(AuthFailure::Suspended.into());

@@ -63,7 +63,7 @@ pub async fn mint_api_key(
         return Err(AppError::field(
             SCOPE_MISSING,
             "scopes",
-            format!("an API key hands on only scopes that it has: it has no {lacking}"),
+            format!("an API key can grant only its own scopes, and it lacks {lacking}"),
         ));
     }
     let addresses =
@@ -113,7 +113,7 @@ pub async fn mint_api_key(
 
 fn too_many() -> AppError {
     AppError::new(CONFLICT).with_detail(format!(
-        "the account has {MAX_VALID_KEYS} valid API keys, the most that there can be: revoke one first"
+        "the account has reached its limit of {MAX_VALID_KEYS} active API keys: revoke one first"
     ))
 }
 

@@ -16,7 +16,7 @@ pub async fn revoke_api_key(
     id: &str,
 ) -> Result<(), AppError> {
     if !credentials::has_key(app.store().reader(), caller.account(), id).await? {
-        return Err(AppError::new(NOT_FOUND).with_detail("the account has no API key with this id"));
+        return Err(AppError::new(NOT_FOUND).with_detail("API key not found"));
     }
     let now = app.clock().now();
     let (account, id) = (caller.account().clone(), id.to_owned());

@@ -23,7 +23,7 @@ use yunling_store::{Lane, credentials};
 pub async fn rotate_token(app: &App, caller: &Granted<ManageKeys>) -> Result<Plain, AppError> {
     if *caller.scopes() != Scopes::All {
         return Err(AppError::new(SCOPE_MISSING).with_detail(
-            "expected the account's token: an API key would get one that may do more than itself",
+            "requires the account token: an API key cannot rotate it",
         ));
     }
     let account = caller.account();
@@ -31,12 +31,12 @@ pub async fn rotate_token(app: &App, caller: &Granted<ManageKeys>) -> Result<Pla
     let row =
         resources::get(app.store().reader(), kind.as_str(), account.as_str(), account.as_str())
             .await?
-            .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("there is no such account"))?;
+            .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("account not found"))?;
     let version = row.version;
     let columns = (row.kind.as_str(), row.account_sid, row.key);
     let mut doc =
         StoredDoc::from_columns(columns, row.doc, row.applied, &row.owner).map_err(|error| {
-            tracing::error!(%error, "a stored resource cannot be changed");
+            tracing::error!(%error, "failed to update a stored resource");
             AppError::new(INTERNAL)
         })?;
 

@@ -40,7 +40,7 @@ pub async fn rotate_webhook_secret(
         resources::get(app.store().reader(), kind.as_str(), account.as_str(), application.as_str())
             .await?
             .ok_or_else(|| {
-                AppError::new(NOT_FOUND).with_detail("the account has no such application")
+                AppError::new(NOT_FOUND).with_detail("application not found")
             })?;
     let version = row.version;
     let mut doc = read(row)?;
@@ -87,7 +87,7 @@ pub async fn rotate_webhook_secret(
 fn read(row: Resource) -> Result<StoredDoc, AppError> {
     let columns = (row.kind.as_str(), row.account_sid, row.key);
     StoredDoc::from_columns(columns, row.doc, row.applied, &row.owner).map_err(|error| {
-        tracing::error!(%error, "a stored resource cannot be changed");
+        tracing::error!(%error, "failed to update a stored resource");
         AppError::new(INTERNAL)
     })
 }
@@ -98,7 +98,7 @@ fn begin(app: &App, doc: &mut StoredDoc) -> Result<Plain, AppError> {
         _ => Vec::new(),
     };
     if active.len() > 1 {
-        let detail = "a rotation is under way already: finish it first";
+        let detail = "a rotation is already in progress: finish it first";
         return Err(AppError::new(CONFLICT).with_detail(detail));
     }
     let fresh = WebhookSecret::mint(app.random()).to_plain();

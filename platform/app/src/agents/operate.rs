@@ -25,7 +25,7 @@ fn forbidden() -> AppError {
 }
 
 fn unknown() -> AppError {
-    AppError::new(error_code::NOT_FOUND).with_detail("no such agent")
+    AppError::new(error_code::NOT_FOUND).with_detail("agent not found")
 }
 
 /// Whether the agent's user may monitor, whisper and barge.

@@ -39,7 +39,7 @@ pub async fn submit(
         directory.account(caller.account()).ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
     let application = account.applications.get(&ApplicationId::new(params.required("appSid", 64)?));
     let application = application.ok_or_else(|| {
-        AppError::field(error_code::UNKNOWN_APPLICATION, "appSid", "no such application")
+        AppError::field(error_code::UNKNOWN_APPLICATION, "appSid", "application not found")
     })?;
     let unknown = |field: &str| {
         AppError::field(error_code::UNKNOWN_REFERENCE, field, "does not exist in this account")
@@ -141,7 +141,7 @@ pub async fn cancel(app: &App, caller: &Granted<Dial>, id: ConversationId) -> Re
     let account = caller.account().clone();
     if !app.centre().is_some_and(|centre| centre.cancel_queue_call(&account, &id)) {
         return Err(AppError::new(error_code::NOT_FOUND)
-            .with_detail("no such call is waiting to be dialled"));
+            .with_detail("pending queue call not found"));
     }
     Ok(app
         .store()

@@ -98,7 +98,7 @@ pub fn of_user(app: &App, user: &SignedIn) -> Result<Session, AppError> {
         super::operate::agent_ref(app, account, agent, None).ok()
     });
     let agent = agent.ok_or_else(|| {
-        AppError::new(error_code::NOT_FOUND).with_detail("no agent has you as its user")
+        AppError::new(error_code::NOT_FOUND).with_detail("your user is not linked to an agent")
     })?;
     Ok(Session { agent, proof: Proof::User { email, session: user.session.to_string() } })
 }

@@ -33,7 +33,7 @@ pub(super) fn own_or_below(
 /// Whether there is such an account is not told.
 pub(super) fn nowhere() -> AppError {
     AppError::new(ACCOUNT_MISMATCH)
-        .with_detail("Yunling-Account: there is no such account in which you may act")
+        .with_detail("account not found, or you cannot switch to it")
 }
 
 impl Principal {

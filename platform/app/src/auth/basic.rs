@@ -36,10 +36,10 @@ pub enum AuthFailure {
     #[error("account and token do not match")]
     Unknown,
     /// The path names another account.
-    #[error("the account in the path is not the one in the Authorization header")]
+    #[error("the account in the path does not match the Authorization header")]
     OtherAccount,
     /// The API key may not be used from this address.
-    #[error("the API key's allowedAddresses do not have {}", seen(.0))]
+    #[error("the API key's allowedAddresses do not include {}", seen(.0))]
     Elsewhere(Option<IpAddr>),
     /// The account is suspended.
     #[error("the account is suspended")]
@@ -247,7 +247,7 @@ mod tests {
         };
         let refusal = AppError::from(from(Some("198.51.100.7")).unwrap_err());
         assert_eq!(refusal.code, ADDRESS_NOT_ALLOWED);
-        assert!(refusal.detail.ends_with("do not have 198.51.100.7"), "{refusal}");
+        assert!(refusal.detail.ends_with("do not include 198.51.100.7"), "{refusal}");
         assert_eq!(from(None), Err(AuthFailure::Elsewhere(None)));
 
         let caller = from(Some("203.0.113.9")).unwrap().grant::<ManageKeys>().unwrap();

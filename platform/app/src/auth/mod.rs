@@ -124,7 +124,7 @@ impl Principal {
             })
         } else {
             Err(AppError::new(SCOPE_MISSING)
-                .with_detail(format!("the API key has no scope {}", S::SCOPE)))
+                .with_detail(format!("the API key lacks the scope {}", S::SCOPE)))
         }
     }
 

@@ -43,7 +43,7 @@ impl SignedIn {
         let account = self.acting_in(directory, named, &scopes)?;
         if !scopes.include(S::SCOPE) {
             return Err(AppError::new(SCOPE_MISSING)
-                .with_detail(format!("your role does not have the scope {}", S::SCOPE)));
+                .with_detail(format!("your role lacks the scope {}", S::SCOPE)));
         }
         Ok(Granted {
             account,
@@ -80,7 +80,7 @@ impl SignedIn {
 /// What an operator is told who asks for what belongs to an account.
 fn no_account() -> AppError {
     AppError::new(SCOPE_MISSING).with_detail(
-        "an operator belongs to no account: expected the header Yunling-Account with the AccountSid to act in",
+        "an operator must select an account: set Yunling-Account to its AccountSid",
     )
 }
 
@@ -97,7 +97,7 @@ impl Operator {
         let account = AccountId::new(named.ok_or_else(no_account)?);
         if directory.account(&account).is_none() {
             return Err(AppError::new(ACCOUNT_MISMATCH)
-                .with_detail("Yunling-Account: there is no such account"));
+                .with_detail("the selected account was not found"));
         }
         Ok(self.in_account(account))
     }

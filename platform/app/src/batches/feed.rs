@@ -212,7 +212,7 @@ async fn add_up_one(
             })
             .await?;
         if finished {
-            tracing::info!(request = %live.batch.request_id, "a batch is finished");
+            tracing::info!(request = %live.batch.request_id, "batch finished");
         }
         if added < u64::from(ADDED_UP_A_TURN) {
             return Ok(());

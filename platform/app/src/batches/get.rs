@@ -31,7 +31,7 @@ impl BatchView {
 }
 
 pub(crate) fn not_found(id: &RequestId) -> AppError {
-    AppError::new(NOT_FOUND).with_detail(format!("the account has no batch {id}"))
+    AppError::new(NOT_FOUND).with_detail(format!("batch {id} not found"))
 }
 
 /// The batch with this identifier.

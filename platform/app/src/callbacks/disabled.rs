@@ -30,7 +30,7 @@ pub fn mail_disabled(app: &App, account: &AccountId, url: &str, cause: DisableCa
     let receiver =
         url::Url::parse(url).map(|url| url.origin().ascii_serialization()).unwrap_or_default();
     let (why_zh, why_en) = match cause {
-        DisableCause::Gone => ("该地址返回了 410", "the URL answered 410"),
+        DisableCause::Gone => ("该地址返回了 410", "the URL returned 410"),
         DisableCause::Dead => ("连续多日全部发送失败", "every attempt has failed for several days"),
     };
     let (name, console) = (&account.name, app.settings().public_url());

@@ -17,6 +17,6 @@ pub async fn get(
 ) -> Result<(Delivery, Vec<DeliveryAttempt>), AppError> {
     let found = deliveries::get(app.store().reader(), caller.account(), id).await?;
     found.ok_or_else(|| {
-        AppError::new(NOT_FOUND).with_detail(format!("the account has no delivery {id}"))
+        AppError::new(NOT_FOUND).with_detail(format!("callback delivery {id} not found"))
     })
 }

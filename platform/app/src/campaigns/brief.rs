@@ -47,11 +47,11 @@ pub enum Brief {
 pub async fn run(app: &App, attempt: &NewAttempt, spec: Value) -> Result<Brief, AppError> {
     let call = &attempt.call_id;
     let unreadable = |detail: String| {
-        tracing::error!(detail, call = %call, "the rows of a campaign's call cannot be read");
-        AppError::new(INTERNAL).with_detail("a campaign's rows cannot be read")
+        tracing::error!(detail, call = %call, "failed to read the rows of a campaign call");
+        AppError::new(INTERNAL).with_detail("failed to read the campaign's rows")
     };
     let found = briefing(app.store().reader(), call).await?;
-    let found = found.ok_or_else(|| unreadable("the call is none of a campaign's".to_owned()))?;
+    let found = found.ok_or_else(|| unreadable("the call does not belong to a campaign".to_owned()))?;
     match found.state {
         CampaignState::Running => {}
         CampaignState::Paused | CampaignState::Draft | CampaignState::Loading => {

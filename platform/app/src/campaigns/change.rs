@@ -93,7 +93,7 @@ fn is_not_over(campaign: &Campaign, now: Micros) -> Result<(), AppError> {
     let is_stopped = matches!(campaign.state, CampaignState::Draft | CampaignState::Paused);
     match campaign.rules.schedule.ends_at {
         Some(end) if is_stopped && end <= now => {
-            Err(AppError::field(BAD_PARAMETER, "endsAt", "the end has passed: change it first"))
+            Err(AppError::field(BAD_PARAMETER, "endsAt", "the end time has passed: change it first"))
         }
         _ => Ok(()),
     }
@@ -105,7 +105,7 @@ async fn room_for_all(app: &App, caller: &Granted<SendNotices>) -> Result<(), Ap
     let (_, waiting) = campaigns::unfinished_of(app.store().reader(), caller.account()).await?;
     if waiting > u64::from(most) {
         let detail =
-            format!("{waiting} numbers of the account's campaigns wait: at most {most} may");
+            format!("the account's campaigns have {waiting} pending numbers: the limit is {most}");
         return Err(AppError::new(QUEUE_FULL).with_detail(detail));
     }
     Ok(())
@@ -122,7 +122,7 @@ fn missed(campaign: &Campaign, now: Micros) -> Option<(Micros, Option<Micros>)> 
 pub(super) fn first_fire(campaign: &Campaign, now: Micros) -> Result<Option<Micros>, AppError> {
     let Some(text) = &campaign.cron else { return Ok(None) };
     let cron: Cron = text.parse().map_err(|error| {
-        tracing::error!(%error, request = %campaign.id, "a stored recurring time cannot be read");
+        tracing::error!(%error, request = %campaign.id, "invalid stored recurrence");
         AppError::new(INTERNAL)
     })?;
     let rules = &campaign.rules;
@@ -132,6 +132,6 @@ pub(super) fn first_fire(campaign: &Campaign, now: Micros) -> Result<Option<Micr
     let next = cron.next_after(rules.zones.default_zone(), from);
     match next.filter(|at| rules.schedule.ends_at.is_none_or(|end| *at < end)) {
         Some(next) => Ok(Some(next)),
-        None => Err(AppError::field(BAD_PARAMETER, "cron", "no such time comes before the end")),
+        None => Err(AppError::field(BAD_PARAMETER, "cron", "the schedule has no run before the end time")),
     }
 }

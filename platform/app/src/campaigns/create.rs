@@ -59,7 +59,7 @@ async fn make(
     let (unfinished, _) = campaigns::unfinished_of(app.store().reader(), &account.id).await?;
     if unfinished >= MOST_UNFINISHED {
         let detail = format!(
-            "{unfinished} campaigns of the account are not finished: at most {MOST_UNFINISHED} may be"
+            "the account has {unfinished} unfinished campaigns: the limit is {MOST_UNFINISHED}"
         );
         return Err(AppError::new(QUEUE_FULL).with_detail(detail));
     }

@@ -298,7 +298,7 @@ fn lines(
         return Err(bad("callerIds.pool", "expected either numbers or a pool"));
     }
     let pool = account.caller_id_pools.get(name);
-    let pool = pool.ok_or_else(|| bad("callerIds.pool", format!("there is no pool {name:?}")))?;
+    let pool = pool.ok_or_else(|| bad("callerIds.pool", format!("pool {name:?} not found")))?;
     Ok(Lines { numbers: caller_ids(application, &pool.numbers)?, ..pool.clone() })
 }
 
@@ -335,7 +335,7 @@ fn schedule(app: &App, account: &Account, definition: &Definition) -> Result<Sch
 fn workdays(account: &Account, definition: &Definition) -> Result<Workdays, AppError> {
     let name = definition.schedule.as_deref().map(str::trim).filter(|name| !name.is_empty());
     if name.is_some_and(|name| !account.routing.schedules.contains_key(name)) {
-        return Err(bad("schedule", "the account has no schedule with this name"));
+        return Err(bad("schedule", "schedule not found"));
     }
     if definition.national_calendar && account.routing.calendar.is_empty() {
         let problem = "the operator has not set a national calendar (calls.national_calendar)";
@@ -371,7 +371,7 @@ fn queue_name(definition: &Definition) -> Option<&str> {
 fn queue(account: &Account, definition: &Definition) -> Result<Option<Name>, AppError> {
     let Some(name) = queue_name(definition) else { return Ok(None) };
     if !account.routing.queues.contains_key(name) {
-        return Err(bad("queue", "the account has no queue with this name"));
+        return Err(bad("queue", "queue not found"));
     }
     for (field, text) in [
         ("finishkey", &definition.finishkey),
@@ -379,7 +379,7 @@ fn queue(account: &Account, definition: &Definition) -> Result<Option<Name>, App
         ("finishvoice", &definition.finishvoice),
     ] {
         if text.as_deref().is_some_and(|text| !text.trim().is_empty()) {
-            return Err(bad(field, "not allowed with queue: a greeting takes no keys"));
+            return Err(bad(field, "not allowed with queue: a greeting does not collect keys"));
         }
     }
     Ok(Some(name.into()))

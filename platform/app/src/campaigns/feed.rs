@@ -135,7 +135,7 @@ fn pass_over(campaign: &Campaign, error: StoreError) -> Result<(), StoreError> {
     if error.is_transient() && !matches!(error, StoreError::TooSlow { .. }) {
         return Err(error);
     }
-    tracing::warn!(%error, request = %campaign.id, "a campaign was passed over");
+    tracing::warn!(%error, request = %campaign.id, "skipped a campaign");
     Ok(())
 }
 

@@ -53,7 +53,7 @@ pub(super) async fn view<S: ScopeKind>(
     let request = requests::get(reader, caller.account(), id).await?;
     let (Some(progress), Some(request)) = (progress, request) else { return Err(not_found(id)) };
     let contents = serde_json::from_value(request.accepted.spec).map_err(|error| {
-        tracing::error!(%error, request = %id, "a stored campaign cannot be read");
+        tracing::error!(%error, request = %id, "invalid stored campaign");
         AppError::new(INTERNAL)
     })?;
     let stored_numbers = if progress.campaign.state == CampaignState::Loading {

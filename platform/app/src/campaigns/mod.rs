@@ -42,5 +42,5 @@ use yunling_domain::error_code::NOT_FOUND;
 const FINISHED_URL: &str = "finished";
 
 fn not_found(id: &RequestId) -> AppError {
-    AppError::new(NOT_FOUND).with_detail(format!("the account has no campaign {id}"))
+    AppError::new(NOT_FOUND).with_detail(format!("campaign {id} not found"))
 }

@@ -29,7 +29,7 @@ async fn come_round(app: &App, campaign: &Campaign, cron: &str) -> Result<(), St
     }
     let next = next_time(campaign, cron, now);
     if has_unfinished_run(app.store().reader(), &campaign.id).await? {
-        tracing::warn!(request = %campaign.id, "a recurring campaign leaves a time out: its run before goes on");
+        tracing::warn!(request = %campaign.id, "skipped a recurring campaign's run because the previous run is still active");
         let id = campaign.id.clone();
         let skipped = app.store().writer().write_patiently(Lane::Bulk, move |tx| {
             Box::pin(async move { skip_fire(tx, &id, due, next).await })
@@ -51,7 +51,7 @@ async fn come_round(app: &App, campaign: &Campaign, cron: &str) -> Result<(), St
         })
         .await?;
     if begun {
-        tracing::info!(request = %campaign.id, "a recurring campaign has come round");
+        tracing::info!(request = %campaign.id, "started a recurring campaign's run");
     }
     Ok(())
 }
@@ -61,7 +61,7 @@ pub(super) fn next_time(campaign: &Campaign, cron: &str, now: Micros) -> Option<
     let cron: Cron = cron
         .parse()
         .inspect_err(|error| {
-            tracing::error!(%error, request = %campaign.id, "a stored recurring time cannot be read");
+            tracing::error!(%error, request = %campaign.id, "invalid stored recurrence");
         })
         .ok()?;
     let rules = &campaign.rules;

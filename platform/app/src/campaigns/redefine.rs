@@ -70,7 +70,7 @@ pub async fn run(
 fn not_in(state: CampaignState) -> AppError {
     let state = state.as_str();
     AppError::new(CONFLICT).with_detail(format!(
-        "only a draft and a paused campaign can be changed, and this one is {state}"
+        "only a draft or paused campaign can be changed, and this one is {state}"
     ))
 }
 
@@ -87,7 +87,7 @@ fn check(
     let appid = FieldText::Text(definition.appid.clone());
     let application = notices::submit::application(account, &appid)?;
     let fixed = |field: &str| {
-        let detail = "it cannot be changed any more: send it as it is, or make another campaign";
+        let detail = "can no longer be changed: keep the current value, or create another campaign";
         AppError::field(CONFLICT, field, detail)
     };
     if application.id != stands.progress.campaign.application {

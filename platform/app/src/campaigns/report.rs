@@ -4,7 +4,7 @@ use super::{get, not_found};
 use crate::auth::{Granted, ReadCalls};
 use crate::{App, AppError};
 use yunling_domain::campaign::{CallResult, REJECTED_HEADS};
-use yunling_domain::{Micros, RequestId, csv};
+use yunling_domain::{Lang, Micros, RequestId, csv, words};
 use yunling_store::campaigns::{self, Hour, NumberFilter, NumberRow, Outcomes, Progress};
 use yunling_store::{MAX_PAGE, StoreError};
 
@@ -168,6 +168,7 @@ pub async fn rejected_csv(
     caller: &Granted<ReadCalls>,
     id: &RequestId,
     after: Option<u32>,
+    lang: Lang,
 ) -> Result<Stretch, AppError> {
     let reader = app.store().reader();
     let limit = u64::from(MAX_PAGE);
@@ -182,7 +183,10 @@ pub async fn rejected_csv(
         text.push(',');
         match line {
             0 => csv::push_record(&mut text, REJECTED_HEADS),
-            line => csv::push_record(&mut text, [reason.as_str(), line.to_string().as_str()]),
+            line => csv::push_record(
+                &mut text,
+                [words::translate(reason, lang).as_str(), line.to_string().as_str()],
+            ),
         }
     }
     Ok(Stretch { text, after: rows.last().map(|(line, ..)| *line) })

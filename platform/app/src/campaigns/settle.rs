@@ -115,7 +115,7 @@ async fn finish_it(app: &App, campaign: &Campaign) -> Result<(), StoreError> {
         })
         .await?;
     if finished {
-        tracing::info!(request = %campaign.id, "a campaign is finished");
+        tracing::info!(request = %campaign.id, "campaign finished");
         app.poke().deliveries();
     }
     Ok(())

@@ -16,7 +16,7 @@ use yunling_domain::call_cause::CallCause;
 use yunling_domain::campaign::{CallResult, Caps, NumberResult, Rule};
 use yunling_domain::conversation::{Party, Summary};
 use yunling_domain::error_code::{BAD_PARAMETER, CALLER_ID_NOT_FOR_APPLICATION, CONFLICT};
-use yunling_domain::{AccountId, EndKind, Fault, Micros, Termination};
+use yunling_domain::{AccountId, EndKind, Fault, Lang, Micros, Termination};
 use yunling_store::attempts;
 use yunling_store::attempts::{Attempt, AttemptLane, of_request};
 use yunling_store::campaigns::{CampaignState, ListCounts, ListKind};
@@ -221,12 +221,12 @@ async fn rows_that_cannot_be_called_come_back_with_their_reasons() {
     let counts = upload(&world, &id, list.as_bytes()).await.unwrap();
     assert_eq!((counts.total, counts.rejected, counts.duplicates), (1, 1, 1));
     let reading = world.caller::<ReadCalls>();
-    let first = report::rejected_csv(&world.app, &reading, &id, None).await.unwrap();
+    let first = report::rejected_csv(&world.app, &reading, &id, None, Lang::En).await.unwrap();
     let head = "number,amount,userdata,rejectedReason,rejectedLine\r\n";
     assert!(first.text.starts_with(&format!("{head}x,3,c,")), "{}", first.text);
     assert!(first.text.ends_with(",4\r\n"), "{}", first.text);
     assert_eq!(first.text.lines().count(), 2, "the list before is forgotten: {}", first.text);
-    let rest = report::rejected_csv(&world.app, &reading, &id, first.after).await.unwrap();
+    let rest = report::rejected_csv(&world.app, &reading, &id, first.after, Lang::En).await.unwrap();
     assert_eq!((rest.text.as_str(), rest.after), ("", None));
 
     let bad = [&b"number\n1\n"[..], b"", b"number,amount\n\xff\n"];

@@ -51,7 +51,7 @@ pub async fn run(
         store(&app, &account, &id, kind, roster).await
     });
     storing.await.unwrap_or_else(|error| {
-        tracing::error!(%error, "storing a campaign's list failed");
+        tracing::error!(%error, "failed to store a campaign's list");
         Err(AppError::new(INTERNAL))
     })
 }
@@ -72,7 +72,7 @@ pub(super) async fn read(
     let application = directory
         .application(caller.account(), &view.progress.campaign.application)
         .cloned()
-        .ok_or_else(|| AppError::new(CONFLICT).with_detail("the campaign's application is gone"))?;
+        .ok_or_else(|| AppError::new(CONFLICT).with_detail("the campaign's application was deleted"))?;
     let limit = usize::try_from(app.settings().calls.batch_max_numbers).unwrap_or(usize::MAX);
     let reading = background::run(move || {
         let text = file.text()?;
@@ -82,7 +82,7 @@ pub(super) async fn read(
         Ok((roster, view.contents))
     });
     reading.await.unwrap_or_else(|error| {
-        tracing::error!(%error, "reading a campaign's list failed");
+        tracing::error!(%error, "failed to read a campaign's list");
         Err(AppError::new(INTERNAL))
     })
 }
@@ -103,7 +103,7 @@ async fn room_for(
     }
     if waiting + u64::from(total) > u64::from(most) {
         let detail = format!(
-            "{waiting} numbers of the account's campaigns wait already, and this list has {total}: at most {most} may"
+            "the account's campaigns have {waiting} pending numbers and this list adds {total}: the limit is {most}"
         );
         return Err(AppError::new(QUEUE_FULL).with_detail(detail));
     }
@@ -130,7 +130,7 @@ async fn store(
     }
     let stored = take_in(app, account, id, roster).await;
     if let Err(error) = &stored {
-        tracing::warn!(%error, request = %id, "a campaign's list was not taken in");
+        tracing::warn!(%error, request = %id, "failed to import a campaign's list");
         give_up(app, account, id).await;
     }
     Ok(stored?)
@@ -150,17 +150,17 @@ async fn not_taken(
         ListKind::More => true,
     };
     if campaign.parent.is_none() && campaign.state.takes_changes() && takes_it {
-        let detail = "a run is being made of its list: try again in a moment";
+        let detail = "the list is being copied for a run: try again shortly";
         return Ok(AppError::new(CONFLICT).with_detail(detail));
     }
     let state = campaign.state.as_str();
     let detail = match (&campaign.parent, kind) {
-        (Some(parent), _) => format!("a run has the numbers of its recurring campaign, {parent}"),
+        (Some(parent), _) => format!("a run uses the list of its recurring campaign, {parent}"),
         (None, ListKind::Whole) => format!(
-            "the list of a draft or of a paused recurring campaign can be replaced, and this one is {state}"
+            "only a draft or a paused recurring campaign can have its list replaced, and this one is {state}"
         ),
         (None, ListKind::More) => {
-            format!("a draft or a paused campaign takes more numbers, and this one is {state}")
+            format!("numbers can be added only to a draft or paused campaign, and this one is {state}")
         }
     };
     Ok(AppError::new(CONFLICT).with_detail(detail))
@@ -255,7 +255,7 @@ async fn give_up(app: &App, account: &AccountId, id: &RequestId) {
             .await
     };
     if let Err(error) = given_up.await {
-        tracing::warn!(%error, request = %id, "a campaign loads until the node's next start");
+        tracing::warn!(%error, request = %id, "a campaign stays in the loading state until the node restarts");
     }
 }
 
@@ -280,7 +280,7 @@ pub async fn reset_lost_lists(app: &App) -> Result<usize, StoreError> {
     let before = app.clock().now().plus_ms(-GONE_MS);
     let left = platform_side::lists_of_gone(app.store().reader(), before).await?;
     for (account, id) in &left {
-        tracing::info!(request = %id, "a campaign's list was given up whose node is gone");
+        tracing::info!(request = %id, "dropped a campaign list that a dead node was importing");
         give_up(app, account, id).await;
     }
     Ok(left.len())

@@ -40,5 +40,5 @@ pub(crate) async fn find(
 }
 
 pub(crate) fn unknown(id: &str) -> AppError {
-    AppError::new(NOT_FOUND).with_detail(format!("the account has no call record {id}"))
+    AppError::new(NOT_FOUND).with_detail(format!("call record {id} not found"))
 }

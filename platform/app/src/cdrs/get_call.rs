@@ -40,7 +40,7 @@ pub async fn get_call(
             number_privacy::of_attempt(app, caller, &mut attempt).await?;
             Ok(CallView::Live(Box::new(attempt)))
         }
-        None => Err(AppError::new(NOT_FOUND).with_detail(format!("the account has no call {id}"))),
+        None => Err(AppError::new(NOT_FOUND).with_detail(format!("call {id} not found"))),
     }
 }
 
@@ -56,7 +56,7 @@ pub async fn story(
     let found = conversations::get(app.store().reader(), caller.account(), id).await?;
     let conversation = found.ok_or_else(|| {
         AppError::new(NOT_FOUND)
-            .with_detail(format!("the account has no conversation {id} that is over"))
+            .with_detail(format!("conversation {id} was not found or has not ended"))
     })?;
     let mut events: Vec<ConversationEvent> = conversation.story.unpack()?;
     if number_privacy::is_masked(app, caller, id).await? {

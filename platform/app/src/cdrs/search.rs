@@ -36,8 +36,7 @@ pub async fn search(
 ) -> Result<CdrPage, AppError> {
     if skip > Some(SCANNED_ROWS) {
         let expected = format!(
-            "expected a page that ends within the first {SCANNED_ROWS} records; \
-             nextCursor leads on to any depth"
+            "expected a page within the first {SCANNED_ROWS} records: use nextCursor for later pages"
         );
         return Err(AppError::field(BAD_PARAMETER, "pageNo", expected));
     }

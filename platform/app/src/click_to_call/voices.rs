@@ -37,7 +37,7 @@ pub async fn segment(
             Ok(piece) => return vec![piece],
             Err(refusal) => tracing::warn!(
                 application = %application.id, %refusal,
-                "a prompt of a running call cannot be played: its default is"
+                "failed to play a prompt; using the default"
             ),
         }
     }

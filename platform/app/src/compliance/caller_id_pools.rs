@@ -87,10 +87,10 @@ pub(crate) fn check(
 ) -> Result<Number, AppError> {
     let rules = account.caller_id_pools.get(pool);
     let rules =
-        rules.ok_or_else(|| bad(field, "the account has no caller-ID pool with this name"))?;
+        rules.ok_or_else(|| bad(field, "caller ID pool not found"))?;
     let first = allowed(application, rules).into_iter().next();
     first.and_then(|line| Number::parse_dialable(&line.number).ok()).ok_or_else(|| {
-        let detail = "the application may not use any caller ID of this pool";
+        let detail = "the application is not allowed to use any caller ID in this pool";
         AppError::field(CALLER_ID_NOT_FOR_APPLICATION, field, detail)
     })
 }

@@ -112,7 +112,7 @@ pub(crate) async fn refuse_if_masked(
     conversation: &ConversationId,
 ) -> Result<(), AppError> {
     if is_masked(app, caller, conversation).await? {
-        let detail = "its numbers are masked: the API key has no scope numbers:read";
+        let detail = "the numbers are masked: the API key lacks the scope numbers:read";
         return Err(AppError::new(yunling_domain::error_code::SCOPE_MISSING).with_detail(detail));
     }
     Ok(())

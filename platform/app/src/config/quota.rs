@@ -21,6 +21,6 @@ pub(crate) async fn has_room(app: &App, kind: ResourceKind, account: &str) -> Re
 /// What an account is told that has `most` of something.
 pub(crate) fn full(what: &str, most: u64) -> AppError {
     AppError::new(CONFLICT).with_detail(format!(
-        "the account has {most} {what}, the most that it can make itself: delete one first, or ask the platform's operator"
+        "the account has reached its limit of {most} {what}: delete one first, or contact the platform operator"
     ))
 }

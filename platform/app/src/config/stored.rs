@@ -145,9 +145,9 @@ impl StoredDoc {
         let wrong =
             |problem: String| UnreadableRow { kind: kind.to_owned(), key: key.clone(), problem };
         let known = ResourceKind::from_stored(kind)
-            .ok_or_else(|| wrong("of an unknown kind".to_owned()))?;
+            .ok_or_else(|| wrong("unknown kind".to_owned()))?;
         let Value::Object(mut fields) = doc else {
-            return Err(wrong("its document is no object".to_owned()));
+            return Err(wrong("the document is not an object".to_owned()));
         };
         let secrets = match fields.remove(SECRETS) {
             Some(secrets) => serde_json::from_value(secrets)
@@ -243,7 +243,7 @@ mod tests {
     fn a_strange_row_is_told_not_guessed() {
         let cases = [
             ("robot", json!({}), None, "unknown kind"),
-            ("trunk", json!([]), None, "no object"),
+            ("trunk", json!([]), None, "not an object"),
             ("trunk", json!({"secrets": 1}), None, "secrets:"),
             ("trunk", json!({}), Some(json!(1)), "applied:"),
         ];

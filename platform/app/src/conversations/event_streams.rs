@@ -43,7 +43,7 @@ pub(crate) fn take(
     ] {
         if count >= limit {
             let detail =
-                format!("the {whose} has {count} event streams open, and may have {limit}");
+                format!("the {whose} has {count} open event streams: the limit is {limit}");
             return Err(AppError::new(TOO_MANY_STREAMS).with_detail(detail));
         }
     }

@@ -48,7 +48,7 @@ pub(crate) async fn find_any(
 }
 
 fn unknown(conversation: &ConversationId) -> AppError {
-    let detail = format!("the application has no conversation {conversation}");
+    let detail = format!("conversation {conversation} not found in this application");
     AppError::field(NOT_FOUND, "conversationSid", detail)
 }
 
@@ -63,7 +63,7 @@ pub(crate) async fn is_steered_here(app: &App, click: &Click) -> Result<(), AppE
         AppError::new(CONVERSATION_ELSEWHERE).with_detail(detail)
     };
     let Some(talks) = app.conversations() else {
-        return Err(elsewhere("that makes calls; this one makes none"));
+        return Err(elsewhere("with the calls role, which this node lacks"));
     };
     if talks.phase(&click.account, &click.conversation).is_some() {
         return Ok(());

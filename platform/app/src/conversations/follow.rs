@@ -218,7 +218,7 @@ impl Following {
         match looked {
             Ok(is_known) => self.is_over |= !is_known,
             Err(error) => {
-                tracing::debug!(%error, "a conversation is not followed any longer");
+                tracing::debug!(%error, "stopped following a conversation");
                 self.is_over = true;
             }
         }

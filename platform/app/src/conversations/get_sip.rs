@@ -51,15 +51,15 @@ pub async fn get_sip(
     match conversations::get(reader, account, id).await? {
         Some(_) => Err(AppError::new(SIP_TRACE_NOT_KEPT).with_detail(why_not(app))),
         None if runs => Err(AppError::new(SIP_TRACE_NOT_KEPT)
-            .with_detail("the conversation is under way, and nothing of it was sent yet")),
+            .with_detail("the conversation is active and has no SIP messages yet")),
         None if !app.sip_traces().rule().gathers() => {
             Err(AppError::new(NOT_FOUND).with_detail(format!(
-                "the account has no conversation {id} that is over; of one under way {}",
+                "conversation {id} was not found or has not ended, and {}",
                 why_not(app)
             )))
         }
         None => Err(AppError::new(NOT_FOUND).with_detail(format!(
-            "the account has no conversation {id} that is over or under way on this node"
+            "conversation {id} was not found or is active on another node"
         ))),
     }
 }
@@ -80,16 +80,14 @@ fn why_not(app: &App) -> String {
     let rule = app.sip_traces().rule();
     let kept = match (rule.gathers(), rule.keep) {
         (false, _) => {
-            return "this node gathers no SIP messages: its setting sip_trace.ring_mib is 0".into();
+            return "this node does not capture SIP messages: sip_trace.ring_mib is 0".into();
         }
-        (true, Keep::Failed) => "of calls that failed",
-        (true, Keep::All) => "of every call that was dialled",
-        (true, Keep::None) => "of no call",
+        (true, Keep::Failed) => "for failed calls",
+        (true, Keep::All) => "for every dialled call",
+        (true, Keep::None) => "for no calls",
     };
     format!(
-        "the SIP messages of this conversation were not kept: the node keeps those {kept} \
-         (sip_trace.keep) and of {} in a hundred others (sip_trace.sample_percent), for {} days \
-         (sip_trace.keep_days)",
+        "no SIP trace was stored for this conversation: the node stores traces {kept} (sip_trace.keep) and {}% of other calls (sip_trace.sample_percent) for {} days (sip_trace.keep_days)",
         rule.sample_percent, rule.keep_days
     )
 }

@@ -59,7 +59,7 @@ pub async fn simulate(
     let name = match (flow, draft) {
         (Some(name), None) if routing.flows.contains_key(name.as_str()) => name,
         (Some(_), None) => {
-            return Err(AppError::field(UNKNOWN_REFERENCE, "flow", "the account has no such flow"));
+            return Err(AppError::field(UNKNOWN_REFERENCE, "flow", "flow not found"));
         }
         (None, Some(draft)) => {
             let flow: FlowDoc = parse("document", &draft)?;

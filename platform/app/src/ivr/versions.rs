@@ -34,7 +34,7 @@ pub async fn roll_back(
         return Err(AppError::field(
             NOT_FOUND,
             "version",
-            format!("the flow has no version {version}"),
+            format!("flow version {version} not found"),
         ));
     };
     let (editor, sent) = (Editor::from(caller), Sent::Json(document));
@@ -50,7 +50,7 @@ pub async fn roll_back(
 async fn stored(app: &App, account: &AccountId, flow: &str) -> Result<Vec<FlowVersion>, AppError> {
     let versions = flow_versions::list(app.store().reader(), account, flow).await?;
     if versions.is_empty() {
-        return Err(AppError::new(NOT_FOUND).with_detail(format!("there is no flow {flow:?}")));
+        return Err(AppError::new(NOT_FOUND).with_detail(format!("flow {flow:?} not found")));
     }
     Ok(versions)
 }

@@ -21,10 +21,10 @@ pub enum Trouble {
 #[derive(Debug, thiserror::Error)]
 pub enum Unfinished {
     /// Its processes died of it: it is not begun until an operator says so.
-    #[error("it is held: it ended its process again and again")]
+    #[error("the job is on hold because it crashed the process repeatedly")]
     Held,
     /// It was not begun, because that could not be noted.
-    #[error("not begun: {0}")]
+    #[error("not started: {0}")]
     NotBegun(StoreError),
     /// It failed, for the how manieth time in a row.
     #[error("{trouble} (attempt {attempts})")]
@@ -35,7 +35,7 @@ pub enum Unfinished {
         attempts: u32,
     },
     /// A fault of ours.
-    #[error("it panicked (attempt {attempts})")]
+    #[error("the job panicked (attempt {attempts})")]
     Panicked {
         /// In a row.
         attempts: u32,
@@ -88,7 +88,7 @@ where
         Ok(Err(trouble)) => (Some(trouble), Failure::Attempt),
         Err(_panic) => (None, Failure::Attempt),
     };
-    let error = trouble.as_ref().map_or_else(|| "it panicked".to_owned(), ToString::to_string);
+    let error = trouble.as_ref().map_or_else(|| "the job panicked".to_owned(), ToString::to_string);
     let attempts = end(app, run, Some((failure, error))).await;
     Err(match trouble {
         Some(trouble) => Unfinished::Failed { trouble, attempts },
@@ -129,7 +129,7 @@ async fn end(app: &App, run: &Run, failure: Option<(Failure, String)>) -> u32 {
             failing.attempts
         }
         Err(error) => {
-            tracing::warn!(queue = run.work.queue, %error, "how a job ended was not noted");
+            tracing::warn!(queue = run.work.queue, %error, "failed to record a job's result");
             1
         }
     }
@@ -175,7 +175,7 @@ pub(super) fn tell(failing: &Failing) {
         attempts = failing.attempts,
         held = failure_policy::is_held(failing),
         error = failing.error,
-        "a job was given up: see GET /api/v1/jobs/dead-letters"
+        "a job failed permanently: see GET /api/v1/jobs/dead-letters"
     );
     metrics::counter!("yunling_jobs_given_up_total", "queue" => queue).increment(1);
 }

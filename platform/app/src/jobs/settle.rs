@@ -69,11 +69,11 @@ async fn died(app: &App, left: Vec<Run>) -> Result<usize, StoreError> {
             queue = run.work.queue,
             payload = %run.work.payload,
             node = run.node,
-            "a process ended in the midst of a job; it is taken over"
+            "taking over a job from a stopped process"
         );
         let writing = app.store().writer().write_patiently(Lane::Live, move |tx| {
             Box::pin(async move {
-                let error = format!("the process of node {} ended in its midst", run.node);
+                let error = format!("node {} stopped while the job was running", run.node);
                 note_end(tx, &run, id, Some((Failure::Death, error)), now).await
             })
         });

@@ -63,14 +63,14 @@ async fn what_fails_for_a_while_is_a_dead_letter_until_it_goes_well() {
     let panicked: Result<(), Unfinished> = panicked;
     assert!(matches!(panicked, Err(Unfinished::Panicked { attempts: 5 })), "{panicked:?}");
     let letter = letters(&world).await.remove(0);
-    assert_eq!((letter.attempts, letter.error.as_str()), (5, "it panicked"));
+    assert_eq!((letter.attempts, letter.error.as_str()), (5, "the job panicked"));
     assert_eq!((&letter.work.payload, is_held(&letter)), (&json!({ "id": "7" }), false));
 
     attempt(&world.app, work(""), async { Ok(()) }).await.unwrap();
     assert!(letters(&world).await.is_empty(), "it went well");
     let figures = figures(world.app.store().reader()).await.unwrap().remove("counting").unwrap();
     assert_eq!((figures.done, figures.failed), (1, 5));
-    assert_eq!(figures.last_error.as_deref(), Some("it panicked"));
+    assert_eq!(figures.last_error.as_deref(), Some("the job panicked"));
     assert_eq!(running(world.app.store().reader()).await.unwrap().get("counting"), None);
 }
 

@@ -38,7 +38,7 @@ pub(crate) fn raise(app: &App, topic: String, recipients: Vec<String>, subject: 
         return;
     }
     if alerts.raised_at.len().max(alerts.waiting.len()) >= CAPACITY {
-        tracing::error!(topic, "too many alert mails; this one is dropped");
+        tracing::error!(topic, "dropped an alert email: too many alerts");
         return;
     }
     alerts.raised_at.insert(topic, now);
@@ -63,7 +63,7 @@ pub(super) async fn send_next(app: &App, mailer: &dyn Mailer) {
             alert.tries += 1;
             app.mail_outbox().alerts.lock().waiting.push(alert);
         }
-        Err(error) => tracing::error!(to = %alert.letter.to, %error, "a mail could not be sent"),
+        Err(error) => tracing::error!(to = %alert.letter.to, %error, "failed to send an email"),
     }
     // More may be due.
     app.mail_outbox().posted.notify_one();

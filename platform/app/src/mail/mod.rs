@@ -68,7 +68,7 @@ pub(crate) async fn post(app: &App, letter: &Letter, until: Micros) {
         .await;
     match stored {
         Ok(()) => app.mail_outbox().posted.notify_one(),
-        Err(error) => tracing::error!(to = %letter.to, %error, "a mail is not sent"),
+        Err(error) => tracing::error!(to = %letter.to, %error, "dropped an email"),
     }
 }
 
@@ -77,7 +77,7 @@ pub async fn keep(app: App) {
     let Some(mailer) = app.mail_outbox().mailer.get().cloned() else { return };
     loop {
         if let Err(error) = send_due(&app, &mailer).await {
-            tracing::warn!(%error, "mail waits for the database");
+            tracing::warn!(%error, "email delivery is waiting for the database");
         }
         alerts::send_next(&app, &*mailer).await;
         // Whether one was posted or it is time to look: the rows tell.
@@ -122,9 +122,9 @@ async fn send(app: App, mailer: Arc<dyn Mailer>, row: WaitingLetter) -> Result<(
         Ok(letter) => match tried(&*mailer, &letter, now < row.expires_at).await {
             Ok(()) => {}
             Err(MailError::Unavailable(_)) if row.tries + 1 < TRIES => return Ok(()),
-            Err(error) => tracing::error!(to = %letter.to, %error, "a mail could not be sent"),
+            Err(error) => tracing::error!(to = %letter.to, %error, "failed to send an email"),
         },
-        Err(error) => tracing::error!(id = %row.id, %error, "a mail could not be sent"),
+        Err(error) => tracing::error!(id = %row.id, %error, "failed to send an email"),
     }
     writer
         .write_patiently(Lane::Live, move |tx| {
@@ -144,10 +144,10 @@ const fn again_after_ms(tries: u32) -> i64 {
 
 async fn tried(mailer: &dyn Mailer, letter: &Letter, holds: bool) -> Result<(), MailError> {
     if !holds {
-        return Err(MailError::Refused("its link holds no more".to_owned()));
+        return Err(MailError::Refused("the email's link is no longer valid".to_owned()));
     }
     tokio::time::timeout(TRY, mailer.send(letter)).await.unwrap_or_else(|_| {
-        Err(MailError::Unavailable(format!("no answer within {} s", TRY.as_secs())))
+        Err(MailError::Unavailable(format!("no response within {} s", TRY.as_secs())))
     })
 }
 
@@ -156,7 +156,7 @@ fn opened(app: &App, row: &WaitingLetter) -> Result<Letter, String> {
     let text = app.keyring().unseal(&place(&row.id), &sealed).map_err(|error| error.to_string())?;
     // The error's own words may quote the link.
     let (to, subject, text) = serde_json::from_str::<(String, String, Plain)>(text.expose())
-        .map_err(|_| "what is stored of it is no letter".to_owned())?;
+        .map_err(|_| "the stored email is invalid".to_owned())?;
     Ok(Letter { id: row.id.clone(), to, subject, text })
 }
 

@@ -82,7 +82,7 @@ pub(crate) fn read(row: Resource) -> Option<(Resource, MediaDoc)> {
     match serde_json::from_value(row.doc.clone()) {
         Ok(doc) => Some((row, doc)),
         Err(error) => {
-            tracing::error!(key = %row.key, %error, "a stored media document cannot be read");
+            tracing::error!(key = %row.key, %error, "invalid stored media document");
             None
         }
     }
@@ -105,7 +105,7 @@ pub(crate) fn known_application<S: ScopeKind>(
 }
 
 fn not_found() -> AppError {
-    AppError::new(NOT_FOUND).with_detail("the application's media library has no file of this name")
+    AppError::new(NOT_FOUND).with_detail("audio file not found in the application's media library")
 }
 
 impl MediaView {

@@ -44,7 +44,7 @@ impl ImportRoom {
     pub fn enter(&self) -> Result<Place, AppError> {
         Arc::clone(&self.held).try_acquire_owned().map(Place).map_err(|_| {
             AppError::new(OVERLOADED)
-                .with_detail(format!("{MOST_HELD} uploads are being taken in already"))
+                .with_detail(format!("{MOST_HELD} uploads are already being processed"))
                 .retry_after(RETRY_S)
         })
     }
@@ -118,7 +118,7 @@ pub(crate) enum ImportError {
         most: usize,
     },
     /// Fault of ours; the log has more.
-    #[error("taking it in failed for a fault of the platform's")]
+    #[error("the import failed because of an internal error")]
     Ours,
 }
 
@@ -162,7 +162,7 @@ pub(crate) async fn import(
         Ok((blob, report))
     };
     background::run(work).await.unwrap_or_else(|error| {
-        tracing::error!(%error, "taking a recording in failed");
+        tracing::error!(%error, "failed to import an audio file");
         Err(ImportError::Ours)
     })
 }

@@ -88,7 +88,7 @@ fn spoken(app: &App, kind: speech::Kind, text: &str, lang: Lang) -> Result<Vec<P
     let tokens = speech::say(kind, text, lang, &settings)
         .map_err(|error| AppError::new(UNSPEAKABLE).with_detail(error.to_string()))?;
     let pieces = yunling_assets::speak(&tokens, app.packs().get(lang)).map_err(|error| {
-        tracing::error!(%error, "a prompt pack lacks a recording that the grammar needs");
+        tracing::error!(%error, "a prompt pack lacks a required audio unit");
         AppError::new(INTERNAL)
     })?;
     Ok(pieces
@@ -111,7 +111,7 @@ pub(crate) async fn media(
 ) -> Result<Piece, AppError> {
     let lost = || {
         AppError::new(UNKNOWN_MEDIA)
-            .with_detail(format!("the application's media library has no file {name:?} any more"))
+            .with_detail(format!("the audio file {name:?} is no longer in the application's media library"))
     };
     let found = application.media.get(name).ok_or_else(lost)?;
     let audio = app.media().audio(app.store(), &found.sha256).await?.ok_or_else(lost)?;

@@ -110,7 +110,7 @@ pub async fn upload(
 
 fn moving() -> AppError {
     AppError::new(CONFLICT)
-        .with_detail("the recording is being changed by somebody else at the same time")
+        .with_detail("the audio file is being changed by another request")
 }
 
 fn check(condition: Condition, before: Option<&Resource>) -> Result<(), AppError> {
@@ -122,18 +122,18 @@ fn check(condition: Condition, before: Option<&Resource>) -> Result<(), AppError
             MEDIA_EXISTS,
             "If-None-Match",
             format!(
-                "the library has a file of this name, of version {}: leave If-None-Match out to replace it",
+                "an audio file with this name already exists (version {}): choose another name, or replace it",
                 row.version
             ),
         )),
         (Condition::Version(expected), Some(row)) if row.version == expected => Ok(()),
         (Condition::Something, None) => {
-            let detail = "expected a recording of this name, found none";
+            let detail = "there is no audio file with this name to replace";
             Err(AppError::field(CONFLICT, "If-Match", detail))
         }
         (Condition::Version(expected), found) => {
             let found = found.map_or("none".to_owned(), |row| format!("version {}", row.version));
-            let detail = format!("expected version {expected} to be there, found {found}");
+            let detail = format!("expected version {expected}, found {found}: reload the audio file and try again");
             Err(AppError::field(CONFLICT, "If-Match", detail))
         }
     }
@@ -206,7 +206,7 @@ async fn commit(
                 resources::upsert(tx, &new, Some(expected), now).await?;
                 // The row that `upsert` moved keeps sweeps away from here on.
                 if !media_blobs::exists(tx, &stored_name).await? {
-                    return Err(StoreError::Conflict("the audio was swept".to_owned()));
+                    return Err(StoreError::Conflict("the audio data was removed during the upload".to_owned()));
                 }
                 audit::append(tx, &entry).await
             })
@@ -240,6 +240,6 @@ pub(crate) async fn sweep(app: &App, now: Micros) {
         })
         .await;
     if let Err(error) = swept {
-        tracing::warn!(%error, "unused recordings were not swept");
+        tracing::warn!(%error, "failed to remove unused audio data");
     }
 }

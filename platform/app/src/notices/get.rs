@@ -18,7 +18,7 @@ pub async fn get(
 ) -> Result<Request, AppError> {
     let found = requests::get(app.store().reader(), caller.account(), id).await?;
     let mut found = found.ok_or_else(|| {
-        AppError::new(NOT_FOUND).with_detail(format!("the account has no request {id}"))
+        AppError::new(NOT_FOUND).with_detail(format!("request {id} not found"))
     })?;
     number_privacy::of_request(caller, &mut found);
     Ok(found)

@@ -37,12 +37,12 @@ pub async fn delete_media(
     let (row, _) = media::get::stored(app, caller, application, name).await?;
     if let Ok(Owner::Set(set)) = row.owner.parse() {
         return Err(AppError::new(CONFLICT).with_detail(format!(
-            "the file set {set} manages this recording and would bring it back: take it out of the file, and apply that with --prune"
+            "this audio file is managed by the file set {set}: remove it from the file and apply with --prune"
         )));
     }
     let removal = (ResourceKind::Media, caller.account().as_str(), row.key.as_str());
     if let Some(by) = apply::plan_removal(app, removal).await?.in_use_by() {
-        let detail = format!("the {by} plays this recording");
+        let detail = format!("this audio file is used by {by}");
         return Err(AppError::field(MEDIA_IN_USE, "mediaName", detail));
     }
     let now = app.clock().now();
@@ -90,7 +90,7 @@ pub async fn delete_media(
         }
         Since::Used(playing) => Err(in_use(&playing)),
         Since::Changed => Err(AppError::new(CONFLICT)
-            .with_detail("somebody else has changed or deleted this recording just now")),
+            .with_detail("this audio file was just changed or deleted by another request")),
     }
 }
 
@@ -152,12 +152,12 @@ fn plays(request: &Request, name: &str) -> bool {
 fn in_use(playing: &[RequestId]) -> AppError {
     let named = playing.iter().take(MOST_NAMED).map(RequestId::as_str);
     let named = named.collect::<Vec<_>>().join(", ");
-    let rest = if playing.len() > MOST_NAMED { " and more" } else { "" };
+    let rest = if playing.len() > MOST_NAMED { ", …" } else { "" };
     AppError::field(
         MEDIA_IN_USE,
         "mediaName",
         format!(
-            "requests whose calls wait or run play this recording: {named}{rest}; try again when they are over"
+            "this audio file is used by requests with queued or active calls: {named}{rest}; try again when they finish"
         ),
     )
 }

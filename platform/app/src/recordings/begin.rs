@@ -21,7 +21,7 @@ pub struct Place {
 pub enum NotBegun {
     /// The disk is nearly full: what room there is, is for the database.
     #[error(
-        "{free_mib} MiB are free in {folder}, and recordings.min_free_mib is {min_free_mib}: make room",
+        "{free_mib} MiB are free in {folder}, and recordings.min_free_mib is {min_free_mib}: free up disk space",
         folder = .folder.display()
     )]
     NoRoom {

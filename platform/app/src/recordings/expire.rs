@@ -70,7 +70,7 @@ async fn remove(app: &App, recording: &Recording) -> bool {
             // Gone already; or it lies on the disk of the node that recorded it.
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => is_own,
             Err(error) => {
-                tracing::warn!(path = %path.display(), %error, "a recording cannot be deleted");
+                tracing::warn!(path = %path.display(), %error, "failed to delete a recording");
                 false
             }
         },
@@ -79,7 +79,7 @@ async fn remove(app: &App, recording: &Recording) -> bool {
             match objects.delete(key).await {
                 Ok(()) | Err(ObjectError::NotFound) => true,
                 Err(ObjectError::Unavailable(error)) => {
-                    tracing::warn!(key, error, "a recording cannot be deleted");
+                    tracing::warn!(key, error, "failed to delete a recording");
                     false
                 }
             }

@@ -29,5 +29,5 @@ pub async fn by_link(app: &App, id: &RecordingId, path: &str) -> Result<Recordin
 }
 
 fn unknown(id: &RecordingId) -> AppError {
-    AppError::new(NOT_FOUND).with_detail(format!("there is no recording {id}"))
+    AppError::new(NOT_FOUND).with_detail(format!("recording {id} not found"))
 }

@@ -13,7 +13,7 @@ const EVERY: Duration = Duration::from_secs(300);
 pub async fn keep(app: App) {
     loop {
         if let Err(error) = Box::pin(look_after(&app)).await {
-            tracing::warn!(%error, "the recordings on this disk were not looked after; they are in 5 minutes");
+            tracing::warn!(%error, "recording maintenance failed; retrying in 5 minutes");
         }
         tokio::time::sleep(EVERY).await;
     }
@@ -26,7 +26,7 @@ async fn look_after(app: &App) -> Result<(), StoreError> {
     let moved = move_leftovers(app).await?;
     let deleted = expire(app, RecordingPlace::Disk).await?;
     if settled > 0 || moved > 0 || deleted > 0 {
-        tracing::info!(settled, moved, deleted, "recordings were settled, moved and deleted");
+        tracing::info!(settled, moved, deleted, "recording maintenance finished");
     }
     Ok(())
 }

@@ -22,10 +22,10 @@ const DELETE_PAUSE: Duration = Duration::from_secs(1);
 #[derive(Debug, thiserror::Error)]
 pub enum NotMoved {
     /// The object store did not take it.
-    #[error("the object store: {0}")]
+    #[error("object store: {0}")]
     Objects(String),
     /// Neither the file nor the folder of its day is there.
-    #[error("the folder {0} is not there: is its disk mounted?")]
+    #[error("the folder {0} does not exist: check that its disk is mounted")]
     NoFolder(String),
     /// The move was not noted: the file is in both places.
     #[error(transparent)]
@@ -72,7 +72,7 @@ pub async fn move_out(app: &App, recording: &Recording) -> Result<bool, NotMoved
     if let Err(error) = tokio::fs::remove_file(&path).await
         && error.kind() != std::io::ErrorKind::NotFound
     {
-        tracing::warn!(path = %path.display(), %error, "a recording that was moved is still here");
+        tracing::warn!(path = %path.display(), %error, "failed to remove the local copy of an uploaded recording");
     }
     Ok(true)
 }
@@ -93,7 +93,7 @@ async fn note_missing(app: &App, recording: &Recording, path: &Path) -> Result<(
         .write_patiently(Lane::Bulk, move |tx| {
             Box::pin(async move {
                 let is_missing =
-                    recordings::mark_missing(tx, &account, &id, now, "its file was removed")
+                    recordings::mark_missing(tx, &account, &id, now, "the recording file was removed")
                         .await?;
                 if is_missing {
                     voicemails::delete(tx, &account, &id).await?;
@@ -104,7 +104,7 @@ async fn note_missing(app: &App, recording: &Recording, path: &Path) -> Result<(
         .await?;
     if is_missing {
         let recording = &recording.begun.id;
-        tracing::warn!(%recording, path = %path.display(), "a recording's file was removed: nothing is left to be moved");
+        tracing::warn!(%recording, path = %path.display(), "a recording file was removed before its upload");
         metrics::counter!("yunling_recordings_missing_total").increment(1);
     }
     Ok(())
@@ -119,7 +119,7 @@ async fn delete_for_good(objects: &dyn Objects, key: &str) -> Result<(), NotMove
                 tracing::error!(
                     key,
                     error,
-                    "an expired recording lies in the object store, and nothing will delete it: delete it by hand"
+                    "cannot delete an expired recording from the object store: delete it manually"
                 );
                 return Err(NotMoved::Objects(error));
             }
@@ -169,7 +169,7 @@ pub async fn move_leftovers(app: &App) -> Result<u64, StoreError> {
     }
     if without_folder > 0 {
         let folder = app.settings().recordings.folder().display();
-        tracing::warn!(recordings = without_folder, %folder, "the folders of recordings that are to be moved are not there: is their disk mounted?");
+        tracing::warn!(recordings = without_folder, %folder, "the folders of recordings awaiting upload are missing: check that their disk is mounted");
         metrics::counter!("yunling_recordings_not_moved_total").increment(without_folder);
     }
     Ok(moved)
@@ -189,6 +189,6 @@ pub(super) fn in_background(app: &App, recording: Recording) {
 }
 
 fn tell(recording: &Recording, error: &NotMoved) {
-    tracing::warn!(recording = %recording.begun.id, %error, "a recording stays on the disk for now");
+    tracing::warn!(recording = %recording.begun.id, %error, "postponed a recording's upload");
     metrics::counter!("yunling_recordings_not_moved_total").increment(1);
 }

@@ -48,12 +48,12 @@ pub async fn open(
         RecordingState::Ready => {}
         RecordingState::Deleted => return Err(AppError::new(RECORDING_DELETED)),
         RecordingState::Writing => {
-            return Err(AppError::new(RECORDING_NOT_READY).with_detail("the call is not over"));
+            return Err(AppError::new(RECORDING_NOT_READY).with_detail("the call has not ended"));
         }
         RecordingState::Failed => {
             let why = recording.failure.as_deref().unwrap_or("nothing was recorded");
-            tracing::debug!(recording = %recording.begun.id, why, "a recording without a file");
-            return Err(AppError::new(RECORDING_NOT_READY).with_detail("there is no file of it"));
+            tracing::debug!(recording = %recording.begun.id, why, "a recording has no file");
+            return Err(AppError::new(RECORDING_NOT_READY).with_detail("the recording has no file"));
         }
     }
     let whole = recording.octets;
@@ -74,14 +74,14 @@ pub async fn open(
         }
     }
     let objects = app.objects().ok_or_else(|| {
-        tracing::error!(key, "a recording lies in an object store, and none is configured");
+        tracing::error!(key, "a recording is in an object store, but none is configured");
         AppError::new(RECORDING_STORE_UNAVAILABLE)
     })?;
     match objects.get(key, part).await {
         Ok(bytes) => Ok(Sound { name, whole, part, bytes }),
         Err(ObjectError::NotFound) => Err(lost(app, recording)),
         Err(ObjectError::Unavailable(error)) => {
-            tracing::error!(key, error, "the object store gives no recording");
+            tracing::error!(key, error, "failed to fetch a recording from the object store");
             Err(AppError::new(RECORDING_STORE_UNAVAILABLE))
         }
     }
@@ -95,7 +95,7 @@ async fn on_disk(
 ) -> Result<Option<Pin<Box<dyn AsyncRead + Send>>>, AppError> {
     let path = app.settings().recordings.folder().join(key);
     let unreadable = |error: std::io::Error| {
-        tracing::error!(path = %path.display(), %error, "a recording cannot be read");
+        tracing::error!(path = %path.display(), %error, "failed to read a recording");
         AppError::new(RECORDING_STORE_UNAVAILABLE)
     };
     let mut file = match tokio::fs::File::open(&path).await {
@@ -115,8 +115,8 @@ fn lost(app: &App, recording: &Recording) -> AppError {
     let begun = &recording.begun;
     if recording.place == RecordingPlace::Disk && begun.node != own {
         return AppError::new(RECORDING_STORE_UNAVAILABLE)
-            .with_detail(format!("the recording lies on the disk of node {}", begun.node));
+            .with_detail(format!("the recording is on the disk of node {}", begun.node));
     }
-    tracing::error!(key = begun.key, "a recording's file is not where it was put");
+    tracing::error!(key = begun.key, "a recording file is missing");
     AppError::new(RECORDING_STORE_UNAVAILABLE)
 }

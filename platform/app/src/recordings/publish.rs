@@ -52,7 +52,7 @@ pub async fn publish(
         return Ok(Some(facts(app, &recording)));
     }
     if let Some(failure) = &end.failure {
-        tracing::error!(recording = %id, failure, "a recording has failed, or is incomplete");
+        tracing::error!(recording = %id, failure, "a recording failed or is incomplete");
         metrics::counter!("yunling_recordings_failed_total").increment(1);
     }
     let end = RecordingEnd {

@@ -38,7 +38,7 @@ pub async fn settle(app: &App, found: &[Found]) -> Result<usize, StoreError> {
     }
     if !unfinished.is_empty() {
         let count = unfinished.len();
-        tracing::warn!(count, "recordings that an earlier process did not finish were settled");
+        tracing::warn!(count, "recovered unfinished recordings of an earlier process");
     }
     Ok(unfinished.len())
 }
@@ -66,13 +66,13 @@ pub async fn settle_late(app: &App) -> Result<u64, StoreError> {
         let end = match on_disk(&path).await {
             Some(end) => end,
             None if is_there(&unfinished(&path)).await => continue,
-            None => nothing("its file is not there".to_owned()),
+            None => nothing("the recording file is missing".to_owned()),
         };
         publish(app, &begun.account, &begun.id, end).await?;
         settled += 1;
     }
     if settled > 0 {
-        tracing::warn!(settled, "recordings whose end was not noted were settled");
+        tracing::warn!(settled, "recovered recordings whose end was not stored");
     }
     Ok(settled)
 }
@@ -107,7 +107,7 @@ async fn end_of(app: &App, recording: &Recording, found: &[Found]) -> End {
     let path = app.settings().recordings.folder().join(&recording.begun.key);
     let interrupted = || {
         let at: Micros = recording.begun.created_at;
-        format!("the node stopped while it recorded, begun {}", at.rfc3339(chrono_tz::UTC))
+        format!("the node stopped during the recording, which started {}", at.rfc3339(chrono_tz::UTC))
     };
     if let Some(found) = found.iter().find(|found| found.path == path) {
         let failure = Some(interrupted());

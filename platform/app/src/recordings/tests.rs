@@ -240,7 +240,7 @@ async fn all_that_is_left_is_moved_and_a_file_that_was_removed_is_told_of_once()
     let now = rows::get(reader, &account(), &removed.begun.id).await.unwrap().unwrap();
     assert_eq!(
         (now.state, now.failure.as_deref()),
-        (RecordingState::Deleted, Some("its file was removed"))
+        (RecordingState::Deleted, Some("the recording file was removed"))
     );
     assert_eq!(now.deleted_at, Some(world.app.clock().now()));
     assert_eq!(open(&world.app, &now, None).await.unwrap_err().code, RECORDING_DELETED);
@@ -284,7 +284,7 @@ async fn what_a_crash_left_is_settled() {
     let (mended, whole, lost) =
         (row(&world, &mended).await, row(&world, &whole).await, row(&world, &lost).await);
     assert_eq!((mended.state, mended.duration_ms), (RecordingState::Ready, 2_000));
-    assert!(mended.failure.unwrap().contains("stopped while it recorded"));
+    assert!(mended.failure.unwrap().contains("stopped during the recording"));
     assert_eq!(
         (whole.state, whole.duration_ms, whole.failure),
         (RecordingState::Ready, 1_000, None)
@@ -351,7 +351,7 @@ async fn a_recording_whose_end_was_not_noted_is_settled() {
     assert_eq!((whole.state, whole.duration_ms), (RecordingState::Ready, 1_000));
     let missing = row(&world, missing).await;
     assert_eq!(missing.state, RecordingState::Failed);
-    assert!(missing.failure.unwrap().contains("not there"));
+    assert!(missing.failure.unwrap().contains("is missing"));
     for place in [unfinished, talking] {
         assert_eq!(row(&world, place).await.state, RecordingState::Writing);
     }

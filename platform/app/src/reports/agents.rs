@@ -92,7 +92,7 @@ pub async fn history(
     if found.rows.is_empty()
         && !app.directory().routing_of(caller.account()).agents.contains_key(agent)
     {
-        return Err(AppError::new(NOT_FOUND).with_detail(format!("there is no agent {agent:?}")));
+        return Err(AppError::new(NOT_FOUND).with_detail(format!("agent {agent:?} not found")));
     }
     Ok(found)
 }

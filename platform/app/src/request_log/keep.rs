@@ -37,7 +37,7 @@ pub async fn keep(app: App) {
             .write(Lane::Bulk, move |tx| Box::pin(async move { insert(tx, &rows).await }))
             .await;
         if let Err(error) = written {
-            tracing::warn!(%error, count, "requests were not logged");
+            tracing::warn!(%error, count, "failed to write the request log");
             dropped("database", count);
         }
     }

@@ -27,14 +27,14 @@ impl Condition {
             (Self::Nothing, Some(version)) => Err(AppError::field(
                 ALREADY_EXISTS,
                 "If-None-Match",
-                format!("it is there, of version {version}: leave If-None-Match out to replace it"),
+                format!("this name is already in use (version {version}): choose another name, or edit the existing resource"),
             )),
             (Self::Something | Self::Version(_), None) => Err(AppError::new(NOT_FOUND)),
             (Self::Version(expected), Some(found)) if expected == found => Ok(()),
             (Self::Version(expected), Some(found)) => Err(AppError::field(
                 CONFLICT,
                 "If-Match",
-                format!("expected version {expected}, found version {found}: read it again"),
+                format!("expected version {expected}, found version {found}: reload and try again"),
             )),
         }
     }

@@ -41,7 +41,7 @@ pub(crate) async fn apply<S: RunState>(
         })
     });
     let (code, detail) = match changed.await? {
-        None => (NOT_FOUND, format!("the account has no {noun} {id}")),
+        None => (NOT_FOUND, format!("{noun} {id} not found")),
         Some(Changed::NotIn(state)) => (CONFLICT, format!("the {noun} is {}", state.name())),
         Some(Changed::Empty) => {
             (CONFLICT, format!("the {noun} has no numbers: upload its list first"))

@@ -85,7 +85,7 @@ pub(crate) fn optional<'a>(field: &str, text: &'a FieldText) -> Result<Option<&'
         FieldText::Absent => Ok(None),
         FieldText::Text(text) => Ok(Some(text)),
         FieldText::NotText => {
-            Err(bad(field, "expected a text or a number, found an object or a list"))
+            Err(bad(field, "expected a string or a number, found an object or a list"))
         }
     }
 }

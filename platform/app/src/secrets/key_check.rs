@@ -90,8 +90,8 @@ mod tests {
         let world = World::open().await;
         let keyring = Keyring::parse("secret.key", &format!("other {}\n", "01".repeat(32)));
         let error = world.reopened_with(keyring.unwrap()).await.unwrap_err().to_string();
-        assert!(error.contains("data/secret.key: not the key file of this database"), "{error}");
-        assert!(error.contains("under the key test"), "{error}");
+        assert!(error.contains("data/secret.key does not match this database"), "{error}");
+        assert!(error.contains("use the key test"), "{error}");
         assert!(world.reopened_with(crate::fakes::keyring()).await.is_ok());
     }
 }

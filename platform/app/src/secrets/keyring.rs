@@ -39,7 +39,7 @@ pub enum KeyFileError {
     },
     /// Its text is not what it should be.
     #[error(
-        "secret key file {file}, line {line}: expected a key's name (letters and digits), a space and 64 hex digits"
+        "secret key file {file}, line {line}: expected a key name (letters and digits), a space and 64 hex digits"
     )]
     Malformed {
         /// The file.
@@ -49,14 +49,14 @@ pub enum KeyFileError {
     },
     /// There is no key in it.
     #[error(
-        "secret key file {file} is empty: restore it from the backup, or every sealed secret and every token is lost"
+        "secret key file {file} is empty: restore it from a backup, or all stored secrets and tokens are lost"
     )]
     Empty {
         /// The file.
         file: String,
     },
     /// Others may read it.
-    #[error("secret key file {file} can be read by others (mode {mode:o}): chmod 600 it")]
+    #[error("secret key file {file} is readable by other users (mode {mode:o}): run chmod 600 on it")]
     Exposed {
         /// The file.
         file: String,

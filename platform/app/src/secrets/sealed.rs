@@ -38,11 +38,11 @@ impl Sealed {
 pub enum UnsealError {
     /// It was sealed under a key that `secret.key` does not hold.
     #[error(
-        "sealed under key {0:?}, which secret.key does not hold: restore that line of the file"
+        "encrypted with key {0:?}, which is not in secret.key: restore that line of the file"
     )]
     UnknownKey(String),
     /// It was changed, or belongs to another place.
-    #[error("the sealed secret was damaged, or copied from another place")]
+    #[error("the encrypted secret is damaged or was copied from another resource")]
     Damaged,
 }
 

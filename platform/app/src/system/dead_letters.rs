@@ -66,7 +66,7 @@ pub async fn delete(app: &App, operator: &Operator, id: &str) -> Result<(), AppE
 
 async fn get(app: &App, id: &str) -> Result<Failing, AppError> {
     let found = jobs::given_up_one(app.store().reader(), id).await?;
-    found.ok_or_else(|| AppError::new(NOT_FOUND).with_detail("there is no dead letter of this id"))
+    found.ok_or_else(|| AppError::new(NOT_FOUND).with_detail("dead letter not found"))
 }
 
 fn entry(operator: &Operator, action: &str, letter: &Failing, now: Micros) -> AuditEntry {

@@ -36,7 +36,7 @@ pub fn list(app: &App, _operator: &Operator) -> Vec<TrunkView> {
 pub fn get(app: &App, operator: &Operator, name: &str) -> Result<TrunkView, AppError> {
     let mut all = list(app, operator).into_iter();
     all.find(|view| &*view.trunk.name == name)
-        .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("there is no trunk of this name"))
+        .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("trunk not found"))
 }
 
 /// What was last said between this node and a trunk outside of calls, the oldest first.

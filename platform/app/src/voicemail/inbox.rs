@@ -96,6 +96,6 @@ async fn find(app: &App, account: &AccountId, id: &RecordingId) -> Result<Messag
         (Some(voicemail), Some(recording)) if recording.state == RecordingState::Ready => {
             Ok(Message { voicemail, recording })
         }
-        _ => Err(AppError::new(NOT_FOUND).with_detail(format!("there is no voicemail {id}"))),
+        _ => Err(AppError::new(NOT_FOUND).with_detail(format!("voicemail {id} not found"))),
     }
 }

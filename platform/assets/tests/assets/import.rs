@@ -218,7 +218,7 @@ fn what_is_not_taken_is_named() {
         ("Opus", include_bytes!("../fixtures/speech.opus"), "Opus in Ogg"),
         ("a page", b"<html><body>404</body></html>", "a text"),
         ("an image", b"\x89PNG\r\n\x1a\n", "an image"),
-        ("noise", &[0x5A, 0x91, 0x07, 0x00, 0xC3, 0x11, 0x02, 0xEE], "of no known format"),
+        ("noise", &[0x5A, 0x91, 0x07, 0x00, 0xC3, 0x11, 0x02, 0xEE], "in an unknown format"),
     ];
     for (what, file, found) in cases {
         let error = taken(file).unwrap_err();
@@ -240,7 +240,7 @@ fn what_broke_off_or_is_damaged_is_refused_or_told() {
                 Ok(_) => panic!("{name} cut at {tenths}/10 was taken"),
                 Err(error) => error.to_string(),
             };
-            let told = ["cut short", "damaged", "0 bytes", "empty", "Ogg file without"];
+            let told = ["truncated", "damaged", "0 bytes", "empty", "Ogg file with no"];
             assert!(told.iter().any(|words| said.contains(words)), "{name}: {said}");
         }
         // Noise in its middle.
@@ -252,7 +252,7 @@ fn what_broke_off_or_is_damaged_is_refused_or_told() {
         match taken(&noisy) {
             Ok(imported) => assert!(imported.duration_ms <= whole_ms + 100, "{name}"),
             Err(error) => {
-                let told = ["damaged", "cut short"];
+                let told = ["damaged", "truncated"];
                 assert!(told.iter().any(|words| error.to_string().contains(words)), "{error}");
             }
         }
@@ -263,13 +263,12 @@ fn what_broke_off_or_is_damaged_is_refused_or_told() {
 fn an_ogg_file_that_broke_off_is_told_from_a_whole_one_to_the_byte() {
     let (_, file) = SPEECH[1];
     let last = file.windows(4).rposition(|four| four == b"OggS").unwrap();
-    for (length, found) in [(last, "one without that mark"), (file.len() - 1, "half of one")] {
+    for (length, found) in [(last, "a page without that flag"), (file.len() - 1, "a partial page")] {
         let error = taken(&file[..length]).unwrap_err();
         assert_eq!(
             error.to_string(),
             format!(
-                "the Ogg Vorbis file is cut short: expected a last page that is marked as the end \
-                 of its stream, found {found}"
+                "the Ogg Vorbis file is truncated: expected a final page with the end-of-stream flag, found {found}"
             )
         );
     }
@@ -360,7 +359,7 @@ fn bad_files_are_refused_with_the_reason() {
         ("no data chunk", good[..at].to_vec(), AudioError::NoChunk("data")),
         ("data before fmt", data_first, AudioError::NoChunk("fmt ")),
         ("short fmt", good[..26].to_vec(), truncated("fmt chunk", 16, 6)),
-        ("cut short", good[..at + 108].to_vec(), truncated("data", 16_000, 100)),
+        ("truncated", good[..at + 108].to_vec(), truncated("data", 16_000, 100)),
         ("no samples", wav(1, 1, 8000, 16, &[]), AudioError::Empty),
         ("half a sample", wav(1, 1, 8000, 16, &[1]), AudioError::Empty),
         ("no channels", wav(1, 0, 8000, 16, &[0; 8]), AudioError::UnsupportedChannels(0)),
@@ -396,7 +395,7 @@ fn a_claimed_length_allocates_nothing() {
     let error = taken(&lying).unwrap_err();
     assert_eq!(
         error.to_string(),
-        "the WAV file is cut short: its data should have 4294967280 bytes, 4 are there"
+        "the WAV file is truncated: its data should have 4294967280 bytes but has 4"
     );
 }
 

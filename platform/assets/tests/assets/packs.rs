@@ -117,7 +117,7 @@ fn a_studio_folder_replaces_the_pack_of_its_language() {
     // Phrases that the studio did not record are the default pack's, and this is said.
     let busy = |pack: &Pack| pack.phrase(phrase::BUSY).unwrap().alaw.clone();
     assert_eq!(busy(zh), busy(defaults.get(Lang::Zh)));
-    assert!(zh.warnings().contains(&"phrase busy is the default pack's".to_owned()));
+    assert!(zh.warnings().contains(&"phrase busy comes from the default pack".to_owned()));
     // The other language is untouched.
     assert_eq!(packs.get(Lang::En).title(), defaults.get(Lang::En).title());
 }
@@ -143,7 +143,7 @@ fn everything_that_is_missing_or_faulty_is_listed_at_once() {
             assert_eq!(faults.len(), 3, "{faults:?}");
             assert!(faults[0].starts_with("units/n2.wav: not a WAV file"), "{}", faults[0]);
             assert!(faults[1].starts_with("units/n3.wav: sha256 is"), "{}", faults[1]);
-            assert_eq!(faults[2], "units/and.wav: the recording is silent");
+            assert_eq!(faults[2], "units/and.wav: the audio is silent");
         }
         other => panic!("{other}"),
     }
@@ -160,7 +160,7 @@ fn levels_out_of_range_are_warned_about() {
     let packs = Packs::load(Some(dir.path())).unwrap();
     let warnings = packs.get(Lang::En).warnings();
     let about = |token: &str| warnings.iter().any(|warning| warning.contains(token));
-    assert!(about("units/n1.wav: its level is -3"), "{warnings:?}");
+    assert!(about("units/n1.wav: the level is -3"), "{warnings:?}");
     assert!(!about("units/n2.wav"), "{warnings:?}");
 }
 
@@ -190,7 +190,7 @@ fn manifests_that_do_not_fit_are_refused() {
     let dir = tempfile::tempdir().unwrap();
     fs::create_dir(dir.path().join("zh")).unwrap();
     let error = Packs::load(Some(dir.path())).unwrap_err().to_string();
-    assert!(error.contains("there is none"), "{error}");
+    assert!(error.contains("file not found"), "{error}");
 }
 
 /// A reading as text: unit names, and pauses as numbers.

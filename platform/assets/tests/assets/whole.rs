@@ -81,11 +81,11 @@ fn audio_after_the_declared_length_is_kept() {
 fn refusals_name_the_cause() {
     let flac: &[u8] = include_bytes!("../fixtures/speech.flac");
     let cases = [
-        (VBR[..VBR.len() / 2].to_vec(), "cut short"),
-        (VBR_LOUD[..VBR_LOUD.len() / 2].to_vec(), "cut short"),
-        (JOINED[..JOINED.len() * 2 / 3].to_vec(), "cut short"),
-        (MEMO[..MEMO.len() / 2].to_vec(), "cut short"),
-        (ADTS[..ADTS.len() - 3].to_vec(), "cut short"),
+        (VBR[..VBR.len() / 2].to_vec(), "truncated"),
+        (VBR_LOUD[..VBR_LOUD.len() / 2].to_vec(), "truncated"),
+        (JOINED[..JOINED.len() * 2 / 3].to_vec(), "truncated"),
+        (MEMO[..MEMO.len() / 2].to_vec(), "truncated"),
+        (ADTS[..ADTS.len() - 3].to_vec(), "truncated"),
         ([JOINED, SPEECH_MP3].concat(), "joined"),
         (MEMO.repeat(2), "joined"),
         (flac.repeat(2), "joined"),

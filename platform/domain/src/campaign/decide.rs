@@ -120,7 +120,7 @@ impl Rule {
             Self::DayCap => "该号码当日呼叫次数已达上限",
             Self::WeekCap => "该号码本周呼叫次数已达上限",
             Self::CallingWindow => "不在被叫所在时区的允许呼叫时段内，或为节假日",
-            Self::CallerIdsRest => "所有显号均在休息",
+            Self::CallerIdsRest => "所有显示号码均在冷却中",
         }
     }
 
@@ -128,15 +128,15 @@ impl Rule {
     pub const fn en(self) -> &'static str {
         match self {
             Self::DoNotCall => "The number is on the account's do-not-call list",
-            Self::ScheduleOver => "The campaign's end has come",
-            Self::NotStarted => "The campaign's start has not come yet",
-            Self::RetryPause => "The pause before the next try is not over",
-            Self::DayCap => "The number has had its calls of the day",
-            Self::WeekCap => "The number has had its calls of the week",
+            Self::ScheduleOver => "The campaign's end time has passed",
+            Self::NotStarted => "The campaign's start time has not been reached",
+            Self::RetryPause => "The retry interval has not elapsed",
+            Self::DayCap => "The number's daily call limit has been reached",
+            Self::WeekCap => "The number's weekly call limit has been reached",
             Self::CallingWindow => {
-                "It is outside the calling hours of the callee's zone, or a holiday"
+                "Outside the calling hours in the callee's time zone, or a holiday"
             }
-            Self::CallerIdsRest => "Every caller ID of the campaign rests",
+            Self::CallerIdsRest => "All of the campaign's caller IDs are cooling down",
         }
     }
 }

@@ -68,21 +68,21 @@ pub struct Roster {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RosterError {
     /// There is no row.
-    #[error("the file is empty: expected a line with the columns' names, and then the rows")]
+    #[error("the file is empty: expected a header row followed by data rows")]
     Empty,
     /// The head cannot be read.
     #[error(transparent)]
     Head(#[from] CsvError),
     /// No column is one of numbers.
     #[error(
-        "no column of numbers: expected one called number, phone, mobile, 号码, 电话 or 手机号, or a file with only one number on each line; if several columns hold phone numbers, call the one to dial 号码"
+        "no phone number column: expected one named number, phone, mobile, 号码, 电话 or 手机号, or a file with only one number on each line; if several columns hold phone numbers, name the one to dial 号码"
     )]
     NoNumbers,
     /// A column's name is there twice.
-    #[error("two columns are called {0:?}")]
+    #[error("two columns are named {0:?}")]
     SameName(String),
     /// The contents need a column that is not there.
-    #[error("the contents need a column called {0:?}, which the file does not have")]
+    #[error("the message uses the column {0:?}, which the file does not have")]
     NoColumn(String),
     /// More rows than a campaign may have.
     #[error("the file has more than {limit} rows")]
@@ -200,10 +200,10 @@ impl Columns {
             .map(|(place, column)| (place.clone(), field(*column).to_owned()))
             .collect();
         if let Some((name, _)) = variables.iter().find(|(_, text)| text.is_empty()) {
-            return Err(format!("{name}: expected a text, found none"));
+            return Err(format!("{name}: the value is empty"));
         }
         if holds_nul(fields) {
-            return Err("a field holds the character NUL".to_owned());
+            return Err("a field contains NUL".to_owned());
         }
         let spec = contents.fill(&variables).map_err(|error| error.to_string())?;
         for (content, _) in &spec.contents {
@@ -401,7 +401,7 @@ mod tests {
             (5, "service"),
             (6, "no file \"goodbye.wav\""),
             (7, "contents[1]"),
-            (8, "金额: expected a text"),
+            (8, "金额: the value is empty"),
             (9, "area code"),
             (10, "expected 6 fields, found 7"),
             (11, ""),

@@ -67,7 +67,7 @@ impl Rules {
         if let (Some(start), Some(end)) = (schedule.starts_at, schedule.ends_at)
             && end <= start
         {
-            return Err(problem("endsAt", "expected an instant after startsAt"));
+            return Err(problem("endsAt", "expected a time after startsAt"));
         }
         let count = schedule.windows.len();
         if !(1..=MOST_WINDOWS).contains(&count) {
@@ -97,19 +97,19 @@ impl Rules {
         let mut seen = BTreeSet::new();
         for (index, rule) in self.retries.iter().enumerate() {
             if !seen.insert(rule.on) {
-                let said = format!("{} has a rule already", rule.on.name());
+                let said = format!("{} already has a rule", rule.on.name());
                 return Err(problem(format!("retries[{index}].on"), said));
             }
             let field = format!("retries[{index}].afterMin");
             if !(1..=MOST_RETRIES).contains(&rule.after_min.len()) {
-                return Err(problem(field, format!("expected 1 to {MOST_RETRIES} pauses")));
+                return Err(problem(field, format!("expected 1 to {MOST_RETRIES} retry intervals")));
             }
             if rule.after_min.iter().any(|pause| !(1..=LONGEST_PAUSE_MIN).contains(pause)) {
-                let said = format!("expected pauses of 1 to {LONGEST_PAUSE_MIN} minutes");
+                let said = format!("expected retry intervals of 1 to {LONGEST_PAUSE_MIN} minutes");
                 return Err(problem(field, said));
             }
             if rule.on == super::RetryOn::Unconfirmed && !self.has_key {
-                let said = "unconfirmed needs a finishkey";
+                let said = "unconfirmed requires a finishkey";
                 return Err(problem(format!("retries[{index}].on"), said));
             }
         }
@@ -127,7 +127,7 @@ impl Rules {
         }
         let mut seen = BTreeSet::new();
         if let Some(twice) = lines.numbers.iter().find(|number| !seen.insert(number.as_str())) {
-            return Err(problem("callerIds.numbers", format!("{twice} is there twice")));
+            return Err(problem("callerIds.numbers", format!("{twice} is listed twice")));
         }
         if let Some(rest) = lines.rest {
             let sound = (1..=100).contains(&rest.below_percent)

@@ -65,7 +65,7 @@ impl From<TimeOfDay> for String {
 
 /// Not a time of day: fault of the client.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{0:?} is no time of day: expected HH:MM, 00:00 to 24:00")]
+#[error("{0:?} is not a time of day: expected HH:MM, 00:00 to 24:00")]
 pub struct BadTimeOfDay(pub String);
 
 #[cfg(test)]

@@ -95,7 +95,7 @@ pub enum ContentError {
     #[error("unknown type {0:?}: expected voice, time, money, number or digits")]
     UnknownType(String),
     /// Not the name of a file.
-    #[error("expected the name of a voice file: 1 to {MAX_NAME_CHARS} characters without / or \\")]
+    #[error("expected an audio file name: 1 to {MAX_NAME_CHARS} characters without / or \\")]
     BadVoiceName,
     /// It does not fit its type.
     #[error(transparent)]
@@ -151,10 +151,10 @@ mod tests {
             ("", "x", "unknown type"),
             ("Voice", "x.wav", "unknown type"),
             ("text", "hello", "unknown type"),
-            ("voice", "", "voice file"),
-            ("voice", "../secret.wav", "voice file"),
-            ("voice", "a\\b.wav", "voice file"),
-            ("time", "2013-02-30", "date that exists"),
+            ("voice", "", "audio file"),
+            ("voice", "../secret.wav", "audio file"),
+            ("voice", "a\\b.wav", "audio file"),
+            ("time", "2013-02-30", "valid calendar date"),
             ("time", "24:00", "time of day"),
             ("time", "30.07.2013", "YYYY-MM-DD"),
             ("money", "2.145", "2 decimals"),

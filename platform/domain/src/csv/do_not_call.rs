@@ -127,7 +127,7 @@ fn read_row(cells: &[&str], first: usize, header: Option<&Header>) -> Row {
             }
             _ => {
                 if !scan.numbers.is_empty() {
-                    let problem = "this number is outside the number columns and was not listed";
+                    let problem = "this number is outside the number columns and was not added";
                     row.problem.get_or_insert(about(problem));
                 }
                 if !row.numbers.is_empty() && row.note.is_empty() {

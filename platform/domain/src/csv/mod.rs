@@ -85,7 +85,7 @@ pub enum CsvProblem {
     #[error("a quote is not closed")]
     OpenQuote,
     /// There is text behind a quoted field.
-    #[error("expected a comma behind a closing quote")]
+    #[error("expected a comma after a closing quote")]
     TextBehindQuote,
     /// [`MAX_FIELD_BYTES`]
     #[error("a field is longer than {MAX_FIELD_BYTES} bytes")]

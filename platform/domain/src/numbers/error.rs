@@ -2,7 +2,7 @@
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum NumberError {
     /// Nothing there.
-    #[error("the number is empty: expected a mobile, or a landline with its area code")]
+    #[error("the number is empty: expected a mobile number, or a landline with its area code")]
     Empty,
     /// More characters than any spelling of a number has.
     #[error("the number is too long: expected at most {limit} characters")]
@@ -24,7 +24,7 @@ pub enum NumberError {
         found: char,
     },
     /// Parentheses elsewhere than round a prefix or area code.
-    #[error("unexpected parentheses: expected them round the area code only, as in (010)80001001")]
+    #[error("unexpected parentheses: expected them around the area code only, as in (010)80001001")]
     Parentheses,
     /// `1.38E+10`, as a spreadsheet shows a long number.
     #[error(
@@ -36,15 +36,15 @@ pub enum NumberError {
     MissingZero,
     /// Digits that fit no rule.
     #[error(
-        "not a telephone number: expected a mobile (1[3-9] and 9 digits) or a landline with its area code"
+        "not a telephone number: expected a mobile number (1[3-9] and 9 digits) or a landline with its area code"
     )]
     Unknown,
     /// 110, 119, 120 or 122.
-    #[error("emergency numbers are never called: expected another number")]
+    #[error("emergency numbers cannot be called: expected another number")]
     Emergency,
     /// A 400, 800, 95, 96, 10 or 12 number where only mobiles and landlines are taken.
     #[error(
-        "service numbers are not taken here: expected a mobile, or a landline with its area code"
+        "service numbers are not allowed here: expected a mobile number, or a landline with its area code"
     )]
     ServiceNumber,
 }

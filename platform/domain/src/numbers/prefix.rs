@@ -32,7 +32,7 @@ enum Kind {
 /// Not a prefix: fault of the configuration.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "expected the beginning of numbers, such as +86139, 0086139, 139, 010, +852 or 400, found {found:?}{hint}"
+    "expected a number prefix, such as +86139, 0086139, 139, 010, +852 or 400, found {found:?}{hint}"
 )]
 pub struct BadPrefix {
     found: String,
@@ -85,7 +85,7 @@ impl FromStr for Prefix {
             return Err(bad(": 1 to 15 digits"));
         }
         if !digits.bytes().all(|byte| byte.is_ascii_digit()) {
-            return Err(bad(": digits, and a + in front at most"));
+            return Err(bad(": only digits and a leading + are allowed"));
         }
         if abroad {
             return match digits.strip_prefix('0') {
@@ -101,13 +101,13 @@ impl FromStr for Prefix {
             [b'1', b'3'..=b'9', ..] => Ok(mainland(digits)),
             [b'0', b'1', b'0', ..] | [b'0', b'2'..=b'9', ..] => Ok(mainland(&digits[1..])),
             [b'0'] | [b'0', b'1', ..] | [b'1'] => {
-                Err(bad(": it begins numbers of different kinds, so write more of it"))
+                Err(bad(": it matches several kinds of numbers, so use a longer prefix"))
             }
-            [b'1', b'1', ..] => Err(bad(": emergency numbers are never called")),
+            [b'1', b'1', ..] => Err(bad(": emergency numbers cannot be called")),
             [b'4' | b'8' | b'9', ..] | [b'1', b'0' | b'2', ..] => {
                 Ok(Self { kind: Kind::Service, digits: digits.to_owned() })
             }
-            _ => Err(bad(": no number that is dialled begins so; landlines need their area code")),
+            _ => Err(bad(": no dialable number has this prefix; landlines need their area code")),
         }
     }
 }
@@ -161,8 +161,8 @@ mod tests {
             ("1", "different kinds"),
             ("110", "emergency"),
             ("5", "area code"),
-            ("139*", "digits, and"),
-            ("+86+139", "digits, and"),
+            ("139*", "only digits and"),
+            ("+86+139", "only digits and"),
         ];
         for (text, said) in cases {
             let problem = text.parse::<Prefix>().unwrap_err().to_string();

@@ -27,11 +27,11 @@ pub fn draw(trace: &SipTrace) -> String {
         trace.messages.len() + usize::try_from(trace.dropped).unwrap_or(0)
     );
     if trace.dropped > 0 {
-        drawing.push_str(&format!(", {} of them not kept", trace.dropped));
+        drawing.push_str(&format!(", {} not stored", trace.dropped));
     }
     drawing.push('\n');
     let Some(first) = trace.messages.first() else { return drawing };
-    drawing.push_str(&format!("began {}\n\n", first.at.rfc3339(chrono_tz::UTC)));
+    drawing.push_str(&format!("started {}\n\n", first.at.rfc3339(chrono_tz::UTC)));
     drawing.push_str(&heads(first.local, &peers));
     let mut part = None;
     for (message, is_repetition) in trace.messages.iter().zip(trace.repetitions()) {

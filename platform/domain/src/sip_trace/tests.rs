@@ -67,7 +67,7 @@ fn a_message_is_read() {
 fn a_ladder_is_drawn() {
     insta::assert_snapshot!(ladder::draw(&trace()));
     let empty = SipTrace { messages: Vec::new(), dropped: 3, ..trace() };
-    assert_eq!(ladder::draw(&empty), "conversation CV1, 3 messages, 3 of them not kept\n");
+    assert_eq!(ladder::draw(&empty), "conversation CV1, 3 messages, 3 not stored\n");
 }
 
 #[test]

@@ -23,13 +23,13 @@ pub enum SpeechError {
     #[error("expected YYYY-MM-DD, YYYY-MM-DD HH:mm, YYYY-MM-DD HH:mm:ss or HH:mm")]
     NotATime,
     /// A well-formed date that the calendar does not have.
-    #[error("expected a date that exists; the calendar has no such day")]
+    #[error("expected a valid calendar date")]
     NoSuchDate,
     /// A well-formed time that the clock does not have.
     #[error("expected a time of day from 00:00 to 23:59 (seconds 00 to 59)")]
     NoSuchTimeOfDay,
     /// Empty, or with something else than digits and letters in it.
-    #[error("expected digits and letters (0-9, A-Z, a-z) and nothing else")]
+    #[error("expected only digits and letters (0-9, A-Z, a-z)")]
     NotDigits,
     /// A code that is too long to be read out.
     #[error("expected at most {limit} digits and letters")]

@@ -18,7 +18,7 @@ pub fn termination(ended: &Termination) -> Words {
     }
     // What the network says in its own words is worth something where nothing else says why.
     if !ended.text.is_empty() && said.is_none_or(|(_, said)| said.is_none()) {
-        words.zh.push_str(&format!("，“{}”", ended.text));
+        words.zh.push_str(&format!("，“{}”", Words::of_message(&ended.text).zh));
         words.en.push_str(&format!(", “{}”", ended.text));
     }
     words
@@ -26,22 +26,22 @@ pub fn termination(ended: &Termination) -> Words {
 
 fn kind(kind: EndKind) -> Words {
     let (zh, en) = match kind {
-        EndKind::Rejected => ("对端拒绝", "refused by the network or the callee"),
-        EndKind::NoReply => ("线路没有任何回应", "the trunk gave no reply"),
-        EndKind::Cancelled => ("接听前由我方取消", "cancelled by us before an answer"),
-        EndKind::CancelledAfterAnswer => ("取消时对方恰好接听", "picked up just as we cancelled"),
-        EndKind::LocalBye => ("由我方挂机", "we hung up"),
-        EndKind::RemoteBye => ("由对方挂机", "the other side hung up"),
-        EndKind::NoCommonMedia => ("没有双方都支持的编码", "no codec in common"),
-        EndKind::Unreachable => ("无法连接线路", "the trunk cannot be reached"),
-        EndKind::ConnectionLost => ("与线路的连接中断", "the connection to the trunk broke"),
+        EndKind::Rejected => ("对端拒绝", "rejected by the network or the callee"),
+        EndKind::NoReply => ("线路无响应", "no response from the trunk"),
+        EndKind::Cancelled => ("接听前由我方取消", "cancelled before answer"),
+        EndKind::CancelledAfterAnswer => ("取消时对方恰好接听", "answered during cancellation"),
+        EndKind::LocalBye => ("由我方挂机", "hung up by the platform"),
+        EndKind::RemoteBye => ("由对方挂机", "hung up by the remote party"),
+        EndKind::NoCommonMedia => ("没有双方都支持的编码", "no common codec"),
+        EndKind::Unreachable => ("无法连接线路", "trunk unreachable"),
+        EndKind::ConnectionLost => ("与线路的连接中断", "trunk connection lost"),
         EndKind::SessionExpired => {
-            ("会话过期，对端已失联", "the session expired: the peer is gone")
+            ("会话过期，对端已失联", "session timer expired")
         }
-        EndKind::Refused => ("未获放行，没有拨号", "not let through: nothing was dialled"),
-        EndKind::RemoteCancel => ("主叫在接听前挂机", "the caller hung up before the answer"),
-        EndKind::NoRoom => ("平台繁忙，没有拨号", "the platform had no room: nothing was dialled"),
-        EndKind::EngineFault => ("通话引擎故障", "a fault of the call engine"),
+        EndKind::Refused => ("未获放行，未拨号", "blocked before dialling"),
+        EndKind::RemoteCancel => ("主叫在接听前挂机", "the caller hung up before answer"),
+        EndKind::NoRoom => ("平台繁忙，未拨号", "platform overloaded, not dialled"),
+        EndKind::EngineFault => ("通话引擎故障", "call engine error"),
     };
     Words::new(zh, en)
 }
@@ -49,20 +49,20 @@ fn kind(kind: EndKind) -> Words {
 /// What the SIP statuses that calls fail with mean to whoever called (RFC 3261 §21).
 fn of_sip_code(code: u16) -> Option<(&'static str, &'static str)> {
     Some(match code {
-        403 => ("线路不允许此呼叫", "the carrier does not allow the call"),
-        404 | 604 => ("空号", "no such number"),
-        408 => ("对端超时", "timed out at the peer"),
-        410 => ("号码已停用", "the number is no longer in use"),
-        480 => ("暂时无法接通", "cannot be reached now"),
-        484 => ("号码不完整", "the number is incomplete"),
-        486 | 600 => ("忙", "busy"),
-        487 => ("呼叫已取消", "the call was cancelled"),
-        488 | 606 => ("媒体参数不被接受", "the media offered are not accepted"),
-        500 => ("线路内部错误", "an error inside the carrier's network"),
-        502 | 504 => ("线路上游无响应", "the carrier's own upstream does not answer"),
-        503 => ("线路暂不可用", "the carrier is not available"),
-        603 => ("被叫拒接", "the callee declined"),
-        607 => ("被叫标记为骚扰", "the callee does not want such calls"),
+        403 => ("线路不允许此呼叫", "forbidden by the carrier"),
+        404 | 604 => ("空号", "unallocated number"),
+        408 => ("对端超时", "request timeout"),
+        410 => ("号码已停用", "number no longer in service"),
+        480 => ("暂时无法接通", "temporarily unavailable"),
+        484 => ("号码不完整", "number incomplete"),
+        486 | 600 => ("占线", "busy"),
+        487 => ("呼叫已取消", "call cancelled"),
+        488 | 606 => ("媒体参数不被接受", "media not acceptable"),
+        500 => ("线路内部错误", "carrier internal error"),
+        502 | 504 => ("线路上游无响应", "no response from the carrier's upstream"),
+        503 => ("线路暂不可用", "carrier unavailable"),
+        603 => ("被叫拒接", "declined by the callee"),
+        607 => ("被叫标记为骚扰", "marked as unwanted by the callee"),
         _ => return None,
     })
 }
@@ -85,20 +85,20 @@ pub struct Failed<'a> {
 /// Why a call was not answered, in one sentence.
 pub fn why_failed(call: &Failed<'_>) -> Words {
     if !call.was_dialled {
-        return call.rule.map_or_else(|| Words::new("没有拨号", "Never dialled"), rule);
+        return call.rule.map_or_else(|| Words::new("未拨号", "Not dialled"), rule);
     }
     match (call.cause, call.sip_code.and_then(of_sip_code)) {
-        ("time-out", _) => Words::new("振铃超时，无人接听", "It rang for too long"),
-        ("no-answer", _) => Words::new("无人接听", "Nobody answered"),
+        ("time-out", _) => Words::new("振铃超时，无人接听", "Ring timeout"),
+        ("no-answer", _) => Words::new("无人接听", "No answer"),
         (_, Some((zh, en))) => Words::new(zh, capitalised(en)),
         (_, None) => match (call.hangup_reason, call.sip_code) {
             (Some(why), _) if why == HangUpWhy::Requested.name() => {
-                Words::new("接听前已取消", "Cancelled before an answer")
+                Words::new("接听前已取消", "Cancelled before answer")
             }
             (_, Some(code)) => {
-                Words::new(format!("线路返回 {code}"), format!("The network answered {code}"))
+                Words::new(format!("线路返回 {code}"), format!("The carrier returned {code}"))
             }
-            (_, None) => Words::new("线路没有回应", "The trunk did not reply"),
+            (_, None) => Words::new("线路无响应", "No response from the trunk"),
         },
     }
 }
@@ -118,14 +118,14 @@ mod tests {
             (
                 Termination::rejected(486).with_q850(17),
                 "对端拒绝：486 忙（Q.850 17）",
-                "refused by the network or the callee: 486 busy (Q.850 17)",
+                "rejected by the network or the callee: 486 busy (Q.850 17)",
             ),
             (
                 Termination { text: "Odd".into(), ..Termination::rejected(499) },
                 "对端拒绝：499，“Odd”",
-                "refused by the network or the callee: 499, “Odd”",
+                "rejected by the network or the callee: 499, “Odd”",
             ),
-            (Termination::new(EndKind::RemoteBye), "由对方挂机", "the other side hung up"),
+            (Termination::new(EndKind::RemoteBye), "由对方挂机", "hung up by the remote party"),
         ] {
             assert_eq!(termination(&ended), Words::new(zh, en));
         }
@@ -136,10 +136,10 @@ mod tests {
         let dialled = Failed { was_dialled: true, cause: "failed", ..Failed::default() };
         for (call, en) in [
             (Failed { sip_code: Some(486), ..dialled }, "Busy"),
-            (Failed { sip_code: Some(487), cause: "time-out", ..dialled }, "It rang for too long"),
-            (Failed { sip_code: Some(499), ..dialled }, "The network answered 499"),
-            (Failed { hangup_reason: Some("requested"), ..dialled }, "Cancelled before an answer"),
-            (dialled, "The trunk did not reply"),
+            (Failed { sip_code: Some(487), cause: "time-out", ..dialled }, "Ring timeout"),
+            (Failed { sip_code: Some(499), ..dialled }, "The carrier returned 499"),
+            (Failed { hangup_reason: Some("requested"), ..dialled }, "Cancelled before answer"),
+            (dialled, "No response from the trunk"),
             (
                 Failed { rule: Some("do_not_call"), ..Failed::default() },
                 "The number is on the account's do-not-call list",

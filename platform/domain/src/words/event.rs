@@ -7,7 +7,7 @@ use crate::{Fault, call_cause::CallCause};
 pub fn title(body: &EventBody) -> Words {
     match body {
         EventBody::Accepted { to } => {
-            Words::new(format!("已受理，呼叫 {to}"), format!("accepted: to call {to}"))
+            Words::new(format!("已受理，呼叫 {to}"), format!("accepted: call to {to}"))
         }
         EventBody::GateDecided { rule: name, allowed: true, from, trunks, route } => {
             let (zh, en) = match route {
@@ -17,19 +17,19 @@ pub fn title(body: &EventBody) -> Words {
             let from = from.as_ref().map_or("?", |number| number.national());
             let trunks = trunks.join(", ");
             Words::new(
-                format!("放行（{}），显号 {from}，线路 {trunks}{zh}", rule(name).zh),
+                format!("放行（{}），显示号码 {from}，线路 {trunks}{zh}", rule(name).zh),
                 format!("allowed ({}), from {from}, trunks {trunks}{en}", rule(name).en),
             )
         }
         EventBody::GateDecided { rule: name, allowed: false, .. } => {
             let why = rule(name);
-            Words::new(format!("未放行：{}", why.zh), format!("not allowed: {}", why.en))
+            Words::new(format!("未放行：{}", why.zh), format!("blocked: {}", why.en))
         }
         EventBody::Queued { limit } => {
             let limit = rule(limit);
             Words::new(
                 format!("排队等待空闲线路（{}）", limit.zh),
-                format!("waits for a line ({})", limit.en),
+                format!("waiting for a line ({})", limit.en),
             )
         }
         EventBody::Dialling { attempt, .. } => {
@@ -50,7 +50,7 @@ pub fn title(body: &EventBody) -> Words {
             Words::new(format!("无效按键 {key}"), format!("invalid key {key}"))
         }
         EventBody::AskFailed { why } => Words::new(
-            format!("业务系统请求失败：{why}"),
+            format!("业务系统请求失败：{}", Words::of_message(why).zh),
             format!("back-end request failed: {why}"),
         ),
         EventBody::QueueEntered { queue, priority } => Words::new(
@@ -65,7 +65,7 @@ pub fn title(body: &EventBody) -> Words {
         EventBody::RoutingStopped => {
             Words::new("跳转或呼叫次数超过上限", "too many routing hops or legs")
         }
-        EventBody::Trying => Words::new("线路已接收（100）", "taken by the trunk (100)"),
+        EventBody::Trying => Words::new("线路已响应（100 Trying）", "100 Trying"),
         EventBody::Ringing { code, early_media } => {
             let (zh, en) =
                 if *early_media { ("，有早期媒体", ", with early media") } else { ("", "") };
@@ -73,36 +73,36 @@ pub fn title(body: &EventBody) -> Words {
         }
         EventBody::Answered => Words::new("已接听", "answered"),
         EventBody::AnswerCrossedCancel => {
-            Words::new("接听与取消交叉，不计为接听", "the answer crossed our CANCEL: not an answer")
+            Words::new("接听与取消交叉，不计为接听", "answered during cancellation, counted as unanswered")
         }
         EventBody::PlayStarted { play, what, replay } => {
             let (zh, en) = match (what, replay) {
-                (Segment::FinishVoice, _) => ("确认语音", "the closing prompt"),
-                (_, true) => ("内容（应要求重播）", "the contents again, as asked"),
-                (_, false) => ("内容", "the contents"),
+                (Segment::FinishVoice, _) => ("确认语音", "confirmation prompt"),
+                (_, true) => ("播报内容（重听）", "message (replay requested)"),
+                (_, false) => ("播报内容", "message"),
             };
-            Words::new(format!("第 {play} 次放音：{zh}"), format!("play {play}: {en}"))
+            Words::new(format!("第 {play} 次放音：{zh}"), format!("playback {play}: {en}"))
         }
         EventBody::KeyPressed { key, meaning } => {
             let (zh, en) = match meaning {
                 KeyMeaning::Finish => ("确认", "confirmed"),
-                KeyMeaning::Repeat => ("重听", "once more"),
+                KeyMeaning::Repeat => ("重听", "replay"),
             };
             Words::new(format!("按键 {key}：{zh}"), format!("key {key}: {en}"))
         }
         EventBody::KeyIgnored { key, why } => {
             let (zh, en) = match why {
-                KeyIgnored::OutsideWindow => ("此时不收键", "no key is taken now"),
-                KeyIgnored::NoMatch => ("不是所等的键", "not a key that is waited for"),
-                KeyIgnored::NoMorePlays => ("播放次数已满", "no plays are left"),
+                KeyIgnored::OutsideWindow => ("当前不收号", "not collecting keys"),
+                KeyIgnored::NoMatch => ("不是预期的按键", "not an expected key"),
+                KeyIgnored::NoMorePlays => ("播放次数已满", "play limit reached"),
             };
             Words::new(format!("按键 {key} 忽略：{zh}"), format!("key {key} ignored: {en}"))
         }
         EventBody::PlayFinished { play, completed: true } => {
-            Words::new(format!("第 {play} 次放音结束"), format!("play {play} done"))
+            Words::new(format!("第 {play} 次放音结束"), format!("playback {play} completed"))
         }
         EventBody::PlayFinished { play, completed: false } => {
-            Words::new(format!("第 {play} 次放音中断"), format!("play {play} cut"))
+            Words::new(format!("第 {play} 次放音中断"), format!("playback {play} interrupted"))
         }
         EventBody::TrunkFailed { termination: ended, .. } => {
             let why = termination(ended);
@@ -114,36 +114,37 @@ pub fn title(body: &EventBody) -> Words {
         }
         EventBody::Ended { termination: ended } => {
             let why = termination(ended);
-            Words::new(format!("通话结束，{}", why.zh), format!("the call is over: {}", why.en))
+            Words::new(format!("通话结束，{}", why.zh), format!("call ended: {}", why.en))
         }
-        EventBody::ThirdPartyAdded => Words::new("邀请第三方", "a third party is called"),
+        EventBody::ThirdPartyAdded => Words::new("邀请第三方", "calling a third party"),
         EventBody::VoiceStarted { what } => {
             let (zh, en) = voice(*what);
-            Words::new(format!("播放{zh}"), format!("plays {en}"))
+            Words::new(format!("播放{zh}"), format!("playing {en}"))
         }
         EventBody::VoiceMissing { what, .. } => {
             let (zh, en) = voice(*what);
             Words::new(format!("{zh}无法播放"), format!("{en} cannot be played"))
         }
         EventBody::EarlyAudio { .. } => {
-            Words::new("透传对端早期媒体", "its network's early media is passed through")
+            Words::new("透传对端早期媒体", "relaying early media")
         }
         EventBody::Connected { parties } => {
             let count = parties.len();
-            Words::new(format!("{count} 方通话"), format!("{count} parties talk"))
+            Words::new(format!("{count} 方通话"), format!("{count} parties connected"))
         }
-        EventBody::Parted => Words::new("暂停桥接", "parted"),
+        EventBody::Parted => Words::new("暂停桥接", "bridge suspended"),
         EventBody::MediaLost { silent_ms } => Words::new(
             format!("{silent_ms} 毫秒无媒体流"),
-            format!("nothing was heard for {silent_ms} ms"),
+            format!("no media for {silent_ms} ms"),
         ),
         EventBody::NoMedia => Words::new(
             "接通后未收到任何媒体流，通话可能无声",
             "no media arrived after the answer; the call may have been silent",
         ),
-        EventBody::RecordingStarted { .. } => Words::new("开始录音", "recording"),
+        EventBody::RecordingStarted { .. } => Words::new("开始录音", "recording started"),
         EventBody::NotRecorded { why } => {
-            Words::new(format!("未录音：{why}"), format!("not recorded: {why}"))
+            let zh = Words::of_message(why).zh;
+            Words::new(format!("未录音：{zh}"), format!("not recorded: {why}"))
         }
         EventBody::RecordingEnded { duration_ms, .. } => Words::new(
             format!("录音结束，{duration_ms} 毫秒"),
@@ -153,9 +154,9 @@ pub fn title(body: &EventBody) -> Words {
         EventBody::Finished { result: 0, input_key, .. } => match input_key {
             Some(key) => Words::new(
                 format!("完成：已接听，按键 {key} 确认"),
-                format!("done: answered, confirmed with {key}"),
+                format!("finished: answered, confirmed with {key}"),
             ),
-            None => Words::new("完成：已接听", "done: answered"),
+            None => Words::new("完成：已接听", "finished: answered"),
         },
         EventBody::Finished { cause, fault, .. } => not_answered(*cause, *fault),
     }
@@ -201,71 +202,71 @@ pub const fn sign(body: &EventBody) -> char {
 
 const fn hang_up(why: HangUpWhy) -> (&'static str, &'static str) {
     match why {
-        HangUpWhy::Normal => ("播放完毕", "all was said"),
-        HangUpWhy::RingTimeout => ("振铃超时", "it rang for too long"),
-        HangUpWhy::NoReply => ("线路无响应", "the trunk does not reply"),
-        HangUpWhy::MaxDuration => ("达到最大时长", "longest call reached"),
-        HangUpWhy::Requested => ("应要求", "as asked"),
-        HangUpWhy::OtherPartyLeft => ("另一方已离开", "the other party left"),
+        HangUpWhy::Normal => ("播放完毕", "playback completed"),
+        HangUpWhy::RingTimeout => ("振铃超时", "ring timeout"),
+        HangUpWhy::NoReply => ("线路无响应", "no response from the trunk"),
+        HangUpWhy::MaxDuration => ("达到最大时长", "maximum duration reached"),
+        HangUpWhy::Requested => ("按请求挂机", "requested"),
+        HangUpWhy::OtherPartyLeft => ("另一方已挂机", "the other party left"),
         HangUpWhy::AnsweredElsewhere => ("其他坐席已接听", "another agent answered"),
-        HangUpWhy::MediaLost => ("无媒体流", "nothing is heard of it"),
-        HangUpWhy::PlatformFault => ("平台原因", "for a reason of the platform's"),
+        HangUpWhy::MediaLost => ("无媒体流", "media timeout"),
+        HangUpWhy::PlatformFault => ("平台原因", "platform error"),
     }
 }
 
 /// What the parties of a conversation are played.
 const fn voice(what: Segment) -> (&'static str, &'static str) {
     match what {
-        Segment::Contents => ("内容", "the contents"),
-        Segment::FinishVoice => ("确认语音", "the closing prompt"),
-        Segment::Greeting => ("欢迎语", "the greeting"),
-        Segment::RingbackTone => ("回铃音", "the ringback tone"),
-        Segment::RingbackVoice => ("定制回铃音", "the ringback voice"),
-        Segment::BusyTone => ("忙音", "the busy tone"),
-        Segment::FailVoice => ("呼叫失败音", "the voice of a failed call"),
-        Segment::CallerVoice => ("主叫提示音", "the caller's prompt"),
-        Segment::CalleeVoice => ("被叫提示音", "the callee's prompt"),
-        Segment::Prompt => ("提示音", "a prompt"),
+        Segment::Contents => ("播报内容", "message"),
+        Segment::FinishVoice => ("确认语音", "confirmation prompt"),
+        Segment::Greeting => ("欢迎语", "greeting"),
+        Segment::RingbackTone => ("回铃音", "ringback tone"),
+        Segment::RingbackVoice => ("定制回铃音", "custom ringback"),
+        Segment::BusyTone => ("忙音", "busy tone"),
+        Segment::FailVoice => ("呼叫失败音", "call failure prompt"),
+        Segment::CallerVoice => ("主叫提示音", "caller prompt"),
+        Segment::CalleeVoice => ("被叫提示音", "callee prompt"),
+        Segment::Prompt => ("提示音", "prompt"),
         Segment::QueueMusic => ("排队音乐", "queue music"),
-        Segment::Beep => ("提示声", "a beep"),
-        Segment::AgentsBusy => ("坐席全忙提示", "the busy message"),
-        Segment::Closed => ("非工作时间提示", "the closed message"),
-        Segment::CallBackPromised => ("回呼确认提示", "the call-back confirmation"),
-        Segment::HoldMusic => ("等待音乐", "music"),
-        Segment::LastMinute => ("最后一分钟提示音", "that a minute is left"),
+        Segment::Beep => ("提示声", "beep"),
+        Segment::AgentsBusy => ("坐席全忙提示", "agents busy message"),
+        Segment::Closed => ("非工作时间提示", "after-hours message"),
+        Segment::CallBackPromised => ("回呼确认提示", "call-back confirmation"),
+        Segment::HoldMusic => ("等待音乐", "hold music"),
+        Segment::LastMinute => ("最后一分钟提示音", "one-minute warning"),
     }
 }
 
 fn talk_finished(bye_type: ByeType, by: EndedBy) -> Words {
     let (zh, en) = match bye_type {
-        ByeType::CallerNotAnswered => ("主叫未接通", "the caller was not reached"),
+        ByeType::CallerNotAnswered => ("主叫未接通", "the caller did not answer"),
         ByeType::CallerLeftEarly => {
-            ("主叫在接通被叫前离开", "the caller left before the callee's answer")
+            ("主叫在被叫接听前挂机", "the caller hung up before the callee answered")
         }
-        ByeType::CalleeNotAnswered => ("被叫未接通", "the callee was not reached"),
-        ByeType::CallerHungUp => ("主叫挂机", "the caller's side ended it"),
+        ByeType::CalleeNotAnswered => ("被叫未接通", "the callee did not answer"),
+        ByeType::CallerHungUp => ("主叫挂机", "the caller hung up"),
         ByeType::CalleeHungUp => ("被叫挂机", "the callee hung up"),
-        ByeType::TimeLimit => ("达到最大时长", "longest call reached"),
+        ByeType::TimeLimit => ("达到最大时长", "maximum duration reached"),
     };
     let (by_zh, by_en) = match by {
         EndedBy::Caller => ("主叫", "the caller"),
         EndedBy::Callee => ("被叫", "the callee"),
         EndedBy::ThirdParty => ("第三方", "a third party"),
-        EndedBy::Api => ("接口请求", "a request"),
-        EndedBy::TimeLimit => ("时长限制", "its time limit"),
+        EndedBy::Api => ("接口请求", "an API request"),
+        EndedBy::TimeLimit => ("时长限制", "the time limit"),
         EndedBy::Platform => ("平台", "the platform"),
     };
-    Words::new(format!("完成：{zh}（由{by_zh}结束）"), format!("done: {en} (ended by {by_en})"))
+    Words::new(format!("完成：{zh}（由{by_zh}结束）"), format!("finished: {en} (ended by {by_en})"))
 }
 
 fn not_answered(cause: CallCause, fault: Fault) -> Words {
     let (zh, en) = match cause {
-        CallCause::NoAnswer => ("无人接听", "nobody answered"),
-        CallCause::TimeOut => ("振铃超时", "it rang for too long"),
-        CallCause::Failed | CallCause::Completed => ("未接通", "not reached"),
+        CallCause::NoAnswer => ("无人接听", "no answer"),
+        CallCause::TimeOut => ("振铃超时", "ring timeout"),
+        CallCause::Failed | CallCause::Completed => ("未接通", "not connected"),
     };
     let (fault_zh, fault_en) = match fault {
-        Fault::Nobody => return Words::new(format!("完成：{zh}"), format!("done: {en}")),
+        Fault::Nobody => return Words::new(format!("完成：{zh}"), format!("finished: {en}")),
         Fault::Caller => ("主叫", "the caller"),
         Fault::Callee => ("被叫", "the callee"),
         Fault::Trunk => ("线路", "the carrier"),
@@ -275,6 +276,6 @@ fn not_answered(cause: CallCause, fault: Fault) -> Words {
     };
     Words::new(
         format!("完成：{zh}（原因在{fault_zh}）"),
-        format!("done: {en} (because of {fault_en})"),
+        format!("finished: {en} (caused by {fault_en})"),
     )
 }

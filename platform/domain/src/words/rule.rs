@@ -11,14 +11,14 @@ pub fn rule(name: &str) -> Words {
         return Words::new(rule.zh(), rule.en());
     }
     let (zh, en) = match name {
-        "account" => ("账号的并发数", "the account's calls at a time"),
-        "queue_max_wait" => ("等待空闲线路超时", "No line came free in time"),
-        "contents_renderable" => ("播报内容无法合成", "Its contents cannot be said"),
+        "account" => ("账号的并发数", "the account's concurrent call limit"),
+        "queue_max_wait" => ("等待空闲线路超时", "Timed out waiting for a line"),
+        "contents_renderable" => ("播报内容无法合成", "The message cannot be rendered"),
         "request_readable" => ("无法读取已保存的请求", "The stored request cannot be read"),
-        batch::CANCELLED_RULE => ("批次已取消", "Its batch was cancelled"),
-        campaign::PAUSED_RULE => ("任务已暂停", "Its campaign was paused"),
-        campaign::CANCELLED_RULE => ("任务已取消", "Its campaign was cancelled"),
-        campaign::CALLED_RULE => ("由任务呼出", "Called by its campaign"),
+        batch::CANCELLED_RULE => ("批次已取消", "The batch was cancelled"),
+        campaign::PAUSED_RULE => ("任务已暂停", "The campaign was paused"),
+        campaign::CANCELLED_RULE => ("任务已取消", "The campaign was cancelled"),
+        campaign::CALLED_RULE => ("由任务呼出", "Dialled by the campaign"),
         other => (other, other),
     };
     Words::new(zh, en)
@@ -31,9 +31,9 @@ mod tests {
     #[test]
     fn rules_are_said_and_names_stay() {
         for (name, zh, en) in [
-            ("trunks_down", "所有可用线路均已中断或正在摘除", "Every trunk that may be used"),
-            ("calling_window", "不在被叫所在时区", "It is outside the calling hours"),
-            ("queue_max_wait", "等待空闲线路超时", "No line came free in time"),
+            ("trunks_down", "所有可用线路均已中断或停止新呼叫", "All eligible trunks"),
+            ("calling_window", "不在被叫所在时区", "Outside the calling hours"),
+            ("queue_max_wait", "等待空闲线路超时", "Timed out waiting for a line"),
             ("carrier-a", "carrier-a", "carrier-a"),
         ] {
             let words = rule(name);

@@ -81,7 +81,7 @@ impl From<Minted> for MintedSecret {
 impl ApplyAnswer {
     fn of(text: String, plan: &Plan) -> Result<Self, AppError> {
         let value = serde_json::to_value(plan).map_err(|error| {
-            tracing::error!(%error, "a plan is no JSON");
+            tracing::error!(%error, "failed to serialise a plan");
             AppError::new(INTERNAL)
         })?;
         Ok(Self { text, conflicts: plan.has_open_conflicts(), plan: Any(value), minted: None })

@@ -60,7 +60,7 @@ async fn shown(request: &Request) -> Result<Shown, AppError> {
     }
     let (Some(app), Some(operator)) = (request.data::<App>(), request.data::<OperatorToken>())
     else {
-        tracing::error!("the interfaces were mounted without what they work with");
+        tracing::error!("the API was mounted without its application state");
         return Err(AppError::new(INTERNAL));
     };
     let header = request
@@ -192,10 +192,10 @@ impl<'a> ApiExtractor<'a> for OperatorCaller {
         let operator = match shown(request).await {
             Ok(Shown::Operator(operator)) => Ok(operator),
             Ok(Shown::User(user)) => user.operator().ok_or(
-                "expected the platform's operator: no role in an account has the scope platform:apply",
+                "requires a platform operator: account roles lack the scope platform:apply",
             ),
             Ok(Shown::Tenant(_)) => Err(
-                "expected the operator's token: no account's credential has the scope platform:apply",
+                "requires the operator token: account credentials lack the scope platform:apply",
             ),
             Err(refusal) => return Err(Problem(refusal).into()),
         };
@@ -225,7 +225,7 @@ impl<'a> ApiExtractor<'a> for UserCaller {
         match shown(request).await {
             Ok(Shown::User(user)) => Ok(Self(user)),
             Ok(Shown::Tenant(_) | Shown::Operator(_)) => {
-                let detail = "expected the access token of a user who has signed in";
+                let detail = "requires a signed-in user's access token";
                 Err(Problem(AppError::new(SCOPE_MISSING).with_detail(detail)).into())
             }
             Err(refusal) => Err(Problem(refusal).into()),

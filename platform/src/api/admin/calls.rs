@@ -198,7 +198,7 @@ struct TimelineEvent {
 impl TimelineEvent {
     fn of(event: &ConversationEvent) -> Result<Self, AppError> {
         let mut detail = serde_json::to_value(&event.body).map_err(|error| {
-            tracing::error!(%error, "an event of a stored story is no JSON");
+            tracing::error!(%error, "a stored timeline event is not valid JSON");
             AppError::new(INTERNAL)
         })?;
         if let Some(fields) = detail.as_object_mut() {

@@ -25,6 +25,7 @@ use super::query::{page, shown};
 use crate::api::download::DownloadAnswer;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
+use crate::api::language::localized;
 
 /// An export of call detail records.
 #[derive(Debug, Object)]
@@ -87,7 +88,7 @@ impl CdrExport {
             reached_at: export.progress.reached_at.map(shown),
             finished_at: export.finished_at.map(shown),
             expires_at: export.expires_at.map(shown),
-            failure: export.failure,
+            failure: export.failure.map(localized),
         }
     }
 }

@@ -24,11 +24,11 @@ pub(super) fn condition(
         (Some(found), None) => {
             let version = found.trim_start_matches("W/").trim_matches('"').parse();
             let version = version.map_err(|_| {
-                wrong("If-Match", "* or the ETag that you have read, such as \"3\"", found)
+                wrong("If-Match", "* or an ETag from an earlier response, such as \"3\"", found)
             })?;
             Ok(Condition::Version(version))
         }
-        (Some(found), Some(_)) => Err(wrong("If-Match", "only one of both conditions", found)),
+        (Some(found), Some(_)) => Err(wrong("If-Match", "only one of If-Match and If-None-Match", found)),
     }
 }
 

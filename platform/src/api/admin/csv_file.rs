@@ -59,8 +59,8 @@ impl CsvFile {
             match next(Some(after)).await {
                 Ok(following) => Some((Ok(stretch.text), (Some(following), next))),
                 Err(refusal) => {
-                    tracing::warn!(%refusal, "a file broke off");
-                    Some((Err(io::Error::other("the file broke off")), (None, next)))
+                    tracing::warn!(%refusal, "a download was interrupted");
+                    Some((Err(io::Error::other("the download was interrupted")), (None, next)))
                 }
             }
         });

@@ -18,6 +18,7 @@ use super::once::{OnceAnswer, keyed};
 use super::query::{page, range, shown};
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
+use crate::api::language::localized;
 
 /// A callback and its delivery status.
 #[derive(Debug, Object)]
@@ -137,7 +138,7 @@ impl From<DeliveryAttempt> for CallbackAttempt {
             at: shown(attempt.at),
             status: attempt.status,
             latency_ms: attempt.latency_ms,
-            error: attempt.error,
+            error: attempt.error.map(localized),
             answer_head: attempt.answer_head,
         }
     }

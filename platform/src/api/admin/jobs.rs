@@ -15,6 +15,7 @@ use super::Problem;
 use super::caller::OperatorCaller;
 use super::query::{page, shown};
 use crate::api::tags::Tags;
+use crate::api::language::localized;
 
 /// A background job queue, across all nodes.
 #[derive(Debug, Object)]
@@ -143,7 +144,7 @@ impl JobQueue {
             failed: figures.failed,
             last_run_at: figures.last_run_at.map(shown),
             last_duration_ms: figures.last_run_at.map(|_| figures.last_duration_ms),
-            last_error: figures.last_error,
+            last_error: figures.last_error.map(localized),
             last_error_at: figures.last_error_at.map(shown),
         }
     }
@@ -158,7 +159,7 @@ impl From<Failing> for DeadLetter {
             at: shown(letter.given_up_at.unwrap_or(letter.at)),
             since: shown(letter.since),
             attempts: letter.attempts,
-            error: letter.error,
+            error: localized(letter.error),
             payload: letter.work.payload,
         }
     }

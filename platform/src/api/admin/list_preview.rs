@@ -3,6 +3,8 @@
 use poem_openapi::Object;
 use yunling_app::requests::list_text::Preview;
 
+use crate::api::language::localized;
+
 /// A file as an import would read it. Numbers that are already on the list count as `numbers`.
 #[derive(Debug, Object)]
 pub(super) struct ListPreview {
@@ -65,7 +67,7 @@ impl From<Preview> for ListPreview {
             to: None,
             reasons: reasons
                 .into_iter()
-                .map(|(line, reason)| RejectedLine { line, reason })
+                .map(|(line, reason)| RejectedLine { line, reason: localized(reason) })
                 .collect(),
         }
     }

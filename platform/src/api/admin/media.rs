@@ -19,6 +19,7 @@ use super::caller::Caller;
 use super::condition::condition;
 use super::query::{page, shown};
 use crate::api::tags::Tags;
+use crate::api::language::localized;
 
 /// An audio file in a media library.
 #[derive(Debug, Object)]
@@ -178,7 +179,7 @@ impl From<MediaView> for Media {
 
 impl From<MediaWarning> for Warning {
     fn from(warning: MediaWarning) -> Self {
-        Self { code: warning.code, text: warning.text }
+        Self { code: warning.code, text: localized(warning.text) }
     }
 }
 

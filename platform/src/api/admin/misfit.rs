@@ -63,11 +63,11 @@ fn wrong_type(schema: &MetaSchema, value: &Value) -> Option<&'static str> {
     };
     let is_unsigned = schema.format.is_some_and(|format| format.starts_with("uint"));
     let (fits, expected) = match schema.ty {
-        "string" => (value.is_string(), "a text"),
+        "string" => (value.is_string(), "a string"),
         "boolean" => (value.is_boolean(), "true or false"),
         "number" => (value.is_number(), "a number"),
         "integer" if is_unsigned => {
-            (value.as_u64().is_some_and(|value| value <= most), "a whole number from 0 on")
+            (value.as_u64().is_some_and(|value| value <= most), "a non-negative whole number")
         }
         "integer" => (value.is_i64() || value.is_u64(), "a whole number"),
         "array" => (value.is_array(), "a list"),
@@ -129,7 +129,7 @@ mod tests {
             ),
             (
                 json!({ "front": { "colour": "red", "spokes": 256 } }),
-                Some(("front.spokes", "a whole number from 0 on")),
+                Some(("front.spokes", "a non-negative whole number")),
             ),
         ];
         for (body, expected) in cases {

@@ -74,12 +74,12 @@ fn kept(app: &App, value: &str, max_age_s: u32) -> String {
 
 fn provider<'a>(app: &'a App, name: &str) -> Result<&'a OidcProvider, AppError> {
     let found = app.settings().oidc.iter().find(|provider| provider.name.as_str() == name);
-    found.ok_or_else(|| AppError::new(NOT_FOUND).with_detail("there is no such sign-in provider"))
+    found.ok_or_else(|| AppError::new(NOT_FOUND).with_detail("sign-in provider not found"))
 }
 
 /// The console's page, which says what the code means.
 fn failed(refusal: &AppError) -> String {
-    tracing::info!(%refusal, "a sign-in by a provider was refused");
+    tracing::info!(%refusal, "single sign-on was rejected");
     format!("/?signInError={}", refusal.code.name)
 }
 

@@ -18,6 +18,7 @@ use super::bilingual::Bilingual;
 use super::caller::Caller;
 use super::query::shown;
 use crate::api::tags::Tags;
+use crate::api::language::localized;
 
 /// Hours shown where nothing is said.
 const HOURS: u32 = 24;
@@ -129,7 +130,7 @@ impl From<FailingUrl> for FailingReceiver {
     fn from(receiver: FailingUrl) -> Self {
         Self {
             since: Some(shown(Micros(receiver.since))),
-            last_error: receiver.last_error,
+            last_error: receiver.last_error.map(localized),
             disabled: receiver.disabled,
             url: receiver.url,
         }

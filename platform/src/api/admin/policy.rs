@@ -15,6 +15,7 @@ use yunling_domain::Lang;
 use super::Problem;
 use super::caller::Caller;
 use crate::api::tags::Tags;
+use crate::api::language::localized;
 
 /// The effective limits and defaults.
 #[derive(Debug, Object)]
@@ -132,7 +133,7 @@ impl PolicyApi {
                 voice,
                 licence,
                 phrases: pack.phrases().map(str::to_owned).collect(),
-                warnings: pack.warnings().to_vec(),
+                warnings: pack.warnings().iter().map(localized).collect(),
             }
         });
         Ok(Json(PromptPacks { prompt_packs: shown.into() }))

@@ -9,7 +9,7 @@ use poem_openapi::registry::{MetaMediaType, MetaResponse, MetaResponses, Registr
 use poem_openapi::types::{ToJSON as _, Type as _};
 use poem_openapi::{ApiResponse, Object};
 use yunling_app::AppError;
-use yunling_domain::Lang;
+use yunling_domain::{Lang, words};
 
 use crate::api::language::title;
 use crate::http::RequestId;
@@ -36,7 +36,7 @@ struct Body {
     /// The five-digit error code.
     #[oai(rename = "errorCode")]
     error_code: String,
-    /// What was wrong and what was expected.
+    /// What was wrong and what was expected, in the same language as `title`.
     #[oai(skip_serializing_if_is_none)]
     detail: Option<String>,
     /// The invalid parameter or field.
@@ -59,15 +59,13 @@ impl Problem {
         let inside = status.is_server_error();
         let docs = format!("/docs/errors#{}", code.name);
         let title = title(code, lang);
-        // An error without its own detail repeats the English title.
-        let detail = if self.0.detail == code.en { title } else { self.0.detail.as_str() };
         let body = Body {
             kind: docs.clone(),
             title: title.to_owned(),
             status: status.as_u16(),
             code: code.name.to_owned(),
             error_code: format!("{:05}", code.number),
-            detail: (!inside).then(|| detail.to_owned()),
+            detail: (!inside).then(|| words::translate(&self.0.detail, lang)),
             field: self.0.field.clone().filter(|_| !inside),
             docs: (!inside).then_some(docs),
             request_id: id.to_string(),

@@ -29,7 +29,7 @@ pub(super) fn range(since: Option<&str>, until: Option<&str>) -> Result<TimeRang
         return Err(AppError::field(
             BAD_PARAMETER,
             "until",
-            "expected a time that is not before since",
+            "expected a time at or after since",
         ));
     }
     Ok(range)
@@ -41,7 +41,7 @@ pub(super) fn instant(field: &str, text: Option<&str>) -> Result<Option<Micros>,
     };
     // A plus sign that was not escaped in a query arrives as a space.
     let parsed = DateTime::parse_from_rfc3339(&text.trim().replace(' ', "+"));
-    let expected = "expected a time as in RFC 3339, such as 2026-11-24T06:00:00Z";
+    let expected = "expected an RFC 3339 time, such as 2026-11-24T06:00:00Z";
     let instant = parsed.map_err(|_| AppError::field(BAD_PARAMETER, field, expected))?;
     Ok(Some(Micros(instant.timestamp_micros())))
 }

@@ -14,6 +14,7 @@ use super::caller::Caller;
 use super::query::{page, range, shown};
 use crate::api::sound::SoundAnswer;
 use crate::api::tags::Tags;
+use crate::api::language::localized;
 
 /// A recording.
 #[derive(Debug, Object)]
@@ -58,7 +59,7 @@ impl Recording {
             octets: stored.octets,
             lost_ms: stored.lost_ms,
             url: is_ready.then(|| recordings::fresh_link(app, &stored)),
-            failure: stored.failure,
+            failure: stored.failure.map(localized),
         }
     }
 }

@@ -19,6 +19,7 @@ use super::caller::OperatorCaller;
 use super::conversations::MessageDirection;
 use super::query::shown;
 use crate::api::tags::Tags;
+use crate::api::language::localized;
 
 /// A failure's kinds that are shown, the most frequent ones.
 const TOP_FAILURES: usize = 10;
@@ -195,7 +196,7 @@ impl Trunk {
             state: standing.map_or(TrunkState::Disabled, |standing| standing.state.into()),
             since: standing.map(|standing| shown(standing.since)),
             why: why.map(|why| why.name().to_owned()),
-            detail: why.map(|why| why.detail().to_owned()).filter(|detail| !detail.is_empty()),
+            detail: why.map(|why| localized(why.detail())).filter(|detail| !detail.is_empty()),
             until: standing.and_then(|standing| standing.until).map(shown),
             registration: observed
                 .as_ref()
@@ -234,7 +235,7 @@ impl TrunkRegistration {
             state: registration.state(now).to_owned(),
             expires_at: registration.expires_at.map(shown),
             last_code: registration.last_code,
-            text: Some(registration.text.clone()).filter(|text| !text.is_empty()),
+            text: Some(localized(&registration.text)).filter(|text| !text.is_empty()),
         }
     }
 }

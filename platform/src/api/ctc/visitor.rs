@@ -98,7 +98,7 @@ impl Visitor {
     ) -> Result<(), AppError> {
         match &self.origin {
             Some(origin) if !allows(app, account, application, origin) => {
-                let detail = format!("the application's origins do not have {origin}");
+                let detail = format!("the application's allowed origins do not include {origin}");
                 Err(AppError::new(ORIGIN_NOT_ALLOWED).with_detail(detail))
             }
             _ => Ok(()),
@@ -126,7 +126,7 @@ impl Known {
         match self.page {
             None => Ok(()),
             Some(_) => Err(AppError::new(SCOPE_MISSING)
-                .with_detail("a browser token dials, cancels and reads; it adds nobody")),
+                .with_detail("a browser token can place, cancel and read calls, but cannot add a party")),
         }
     }
 }

@@ -110,8 +110,8 @@ async fn batches_and_clicks_choose_for_each_number() {
 async fn an_unusable_pool_is_refused_with_field_and_cause() {
     let world = open().await;
     for (pool, from, cause) in [
-        ("nowhere", "", "no caller-ID pool"),
-        ("others", "", "may not use"),
+        ("nowhere", "", "pool not found"),
+        ("others", "", "not allowed to use"),
         ("rotate", "01080001001", "not both"),
     ] {
         for route in ["VoiceNotices", "VoiceCaptchas", "BatchVoiceNotices"] {

@@ -84,6 +84,19 @@ async fn problem_titles_follow_accept_language() {
 }
 
 #[tokio::test]
+async fn details_follow_accept_language_and_fixed_messages_do_not() {
+    let world = World::open().await;
+    for (wanted, detail) in [("zh", "地址不能包含 %00"), ("en", "the URL must not contain %00")] {
+        let headers = [("accept-language", wanted.as_bytes())];
+        let got = world.send(Method::GET, "/api/v1/calls?to=%00", &headers, Vec::new()).await;
+        assert_eq!(got.body["detail"], detail);
+        let got = world.send(Method::GET, "/Accounts/x/Calls?to=%00", &headers, Vec::new()).await;
+        assert_eq!(got.body["errorDetail"], detail);
+        assert_eq!(got.body["statusmsg"], "bad parameter");
+    }
+}
+
+#[tokio::test]
 async fn a_database_that_is_gone_is_our_fault_and_told_without_our_inside() {
     let world = World::open().await;
     world.app.store().clone().close().await.unwrap();

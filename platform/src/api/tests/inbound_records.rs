@@ -168,7 +168,7 @@ async fn a_call_that_rang_several_agents_is_one_answered_call() {
 
     assert_eq!(world.read(&ctc::path()).await.body["conversations"], json!([]));
     let got = world.read(&format!("{}/CV1", ctc::path())).await;
-    assert!(got.text.contains("has no conversation"), "{}", got.text);
+    assert!(got.text.contains("not found"), "{}", got.text);
 }
 
 #[tokio::test]

@@ -122,7 +122,7 @@ async fn whoever_forgot_the_password_sets_another_and_signs_in() {
         let named = format!("the account {account} ");
         texts.iter().find(|text| text.contains(&named)).unwrap_or_else(|| panic!("{texts:?}"))
     };
-    assert!(of(OTHER).starts_with("Somebody asked for another password"), "{texts:?}");
+    assert!(of(OTHER).starts_with("Somebody requested a password reset"), "{texts:?}");
     let got = accept(&world, of(ACCOUNT), "correct horse").await;
     assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);
     assert_eq!(world.sign_in(AGENT, "correct horse").await.status, StatusCode::CREATED);

@@ -106,7 +106,7 @@ async fn what_cannot_be_taken_is_refused_with_the_field_and_the_expectation() {
     let cases: [(&str, &[(&str, &str)], &[u8], u16, &str, &str); 7] = [
         ("/x.opus", &[], OPUS, 422, "body", "the file is Opus in Ogg: expected WAV"),
         ("/x.wav", &[], b"", 422, "body", "0 bytes"),
-        ("/x.mp3", &[], &MP3[..MP3.len() / 2], 422, "body", "cut short"),
+        ("/x.mp3", &[], &MP3[..MP3.len() / 2], 422, "body", "truncated"),
         ("/x.wav", &[], &large, 413, "body", "at most 20971520 bytes"),
         ("/a%5Cb.wav", &[], MP3, 400, "mediaName", "without slashes"),
         ("/x.wav", &[("if-match", "yes")], MP3, 400, "If-Match", "ETag"),

@@ -152,7 +152,7 @@ async fn what_is_wrong_is_told_with_its_field_and_in_a_file_with_its_place() {
             json!({ "number": "1001", "password_file": "/etc/passwd" }),
             400,
             "password_file",
-            "no files beside it",
+            "cannot refer to local files",
         ),
         (
             "/api/v1/agents/1001",
@@ -174,7 +174,7 @@ async fn what_is_wrong_is_told_with_its_field_and_in_a_file_with_its_place() {
             json!({ "sid": "x", "media": [{ "name": "a", "file": "/etc/passwd" }] }),
             400,
             "media[0].file",
-            "no files beside it",
+            "cannot refer to local files",
         ),
     ];
     for (path, document, status, field, words) in cases {

@@ -60,7 +60,7 @@ async fn an_account_makes_a_thousand_of_a_kind_and_a_hundred_accounts() {
         assert_eq!(last.status, StatusCode::CREATED, "{}", last.text);
         let refused = put("more", &own).await;
         assert_eq!(refused.body["code"], "conflict", "{}", refused.text);
-        assert!(refused.text.contains("the most that it can make itself"), "{}", refused.text);
+        assert!(refused.text.contains("has reached its limit"), "{}", refused.text);
         assert_eq!(put("last", &own).await.status, StatusCode::OK, "what is there can be changed");
     }
     let refused = world.upload(&format!("/api/v1/applications/{APPID}/media/more.wav"), &own).await;

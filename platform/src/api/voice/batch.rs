@@ -79,7 +79,7 @@ impl BatchApi {
                 };
                 let taking = Box::pin(batches::submit(&app, &caller, request, envelope, &place));
                 departure.cuts_off(taking).await.unwrap_or_else(|| {
-                    let detail = "the connection was closed before the answer";
+                    let detail = "the connection was closed before the response";
                     Err(AppError::new(BAD_PARAMETER).with_detail(detail))
                 })
             }

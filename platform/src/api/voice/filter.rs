@@ -89,7 +89,7 @@ pub(in crate::api) fn stamp(
         AppError::field(
             BAD_PARAMETER,
             field,
-            "expected 14 digits, YYYYMMDDHHmmss, of a time that exists",
+            "expected a valid time as 14 digits, YYYYMMDDHHmmss",
         )
     };
     let all_digits = text.len() == 14 && text.bytes().all(|byte| byte.is_ascii_digit());

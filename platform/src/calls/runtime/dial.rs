@@ -129,7 +129,7 @@ impl Task<'_> {
         let next = usize::from(leg.attempt);
         let route = leg.route.as_mut().filter(|route| next < route.trunks.len());
         let (Some(route), Some(permit)) = (route, &mut leg.permit) else {
-            return unreachable("there is no further trunk");
+            return unreachable("no more trunks to try");
         };
         let (failed, trunk) = (&route.trunks[route.current].name, &route.trunks[next]);
         if context.monitor.is_closed(&trunk.name) {

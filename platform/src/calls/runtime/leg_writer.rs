@@ -27,7 +27,7 @@ const RETRY: Duration = Duration::from_millis(200);
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NotInvited {
     /// Its callee has had the calls that the account allows.
-    #[error("the callee has had its calls of the day or the week")]
+    #[error("the callee's daily or weekly call limit has been reached")]
     Capped,
     /// It was not committed.
     #[error(transparent)]

@@ -39,7 +39,7 @@ async fn patience(closing: &CancellationToken, usual: Duration, before_a_stop: D
 }
 
 /// Why nothing was recorded of a conversation that ended first.
-const TOO_LATE: &str = "the conversation ended before the database had noted the recording";
+const TOO_LATE: &str = "the conversation ended before the recording was registered";
 
 /// The recording of a conversation; it has one at most.
 #[derive(Default)]

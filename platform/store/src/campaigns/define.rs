@@ -33,7 +33,7 @@ pub struct NewCampaign {
 pub(super) fn stored(rules: &Rules) -> Result<Value, StoreError> {
     serde_json::to_value(rules).map_err(|error| StoreError::Undecodable {
         table: "campaign",
-        what: format!("rules that cannot be written: {error}"),
+        what: format!("cannot serialise the rules: {error}"),
     })
 }
 

@@ -60,7 +60,7 @@ pub async fn redefine(
         .exec(tx)
         .await?;
     if changed.rows_affected == 0 {
-        let detail = format!("campaign {id} is being changed by somebody else");
+        let detail = format!("campaign {id} is being changed by another request");
         return Err(StoreError::Conflict(detail));
     }
     request::Entity::update_many()

@@ -252,7 +252,7 @@ async fn within<T, E: Into<StoreError>>(
     match tokio::time::timeout(limit, step).await {
         Ok(outcome) => outcome.map_err(Into::into),
         Err(_) => {
-            let detail = format!("no answer within {} ms", limit.as_millis());
+            let detail = format!("no response within {} ms", limit.as_millis());
             Err(StoreError::unavailable(Unavailability::NoConnection, detail))
         }
     }

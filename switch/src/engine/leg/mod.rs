@@ -62,10 +62,10 @@ async fn supervise(core: Arc<Core>, setup: Setup, ends: LegEnds, report: Report)
     };
     let ran = AssertUnwindSafe(leg.run(setup, &ends.hang_up)).catch_unwind().await;
     if ran.is_err() {
-        tracing::error!(leg = %leg.report.leg, "a leg's task panicked: the leg is ended");
+        tracing::error!(leg = %leg.report.leg, "a leg's task panicked; ending the leg");
         figures::leg_panicked();
         if AssertUnwindSafe(leg.abandon()).catch_unwind().await.is_err() {
-            tracing::error!(leg = %leg.report.leg, "ending the leg panicked too");
+            tracing::error!(leg = %leg.report.leg, "panicked again while ending the leg");
         }
     }
 }
@@ -190,7 +190,7 @@ impl Leg {
                     self.lost = lost;
                     return call.on_reconnected(party, Instant::now(), out);
                 }
-                Err(error) => tracing::debug!(%error, "a lost connection cannot be made anew"),
+                Err(error) => tracing::debug!(%error, "failed to reconnect"),
             }
         }
         call.on_connection_lost(Instant::now(), out);
@@ -353,7 +353,7 @@ impl Leg {
             }
             Err(_) if self.is_cut_off(purpose) => None,
             Err(error) => {
-                tracing::debug!(?purpose, %error, "a SIP message could not be sent");
+                tracing::debug!(?purpose, %error, "failed to send a SIP message");
                 Some((purpose, error))
             }
         }
@@ -423,7 +423,7 @@ impl Leg {
                 let _best_effort = self.send(sending).await;
             }
         }
-        self.end_with(TerminationKind::EngineFault, "a fault of the engine's").await;
+        self.end_with(TerminationKind::EngineFault, "internal call engine error").await;
     }
 }
 

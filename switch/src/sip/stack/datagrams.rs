@@ -97,7 +97,7 @@ impl Reader {
             match self.socket.recv_from(&mut buffer).await {
                 Ok((length, source)) => self.datagram(&buffer[..length], source),
                 // The kernel's word about some earlier datagram; the socket itself lives.
-                Err(error) => tracing::debug!(%error, "receiving a SIP datagram"),
+                Err(error) => tracing::debug!(%error, "failed to receive a SIP datagram"),
             }
             turn += 1;
             if turn == TURN {
@@ -119,7 +119,7 @@ impl Reader {
             }
             Read::KeepAlive => {}
             Read::Malformed => {
-                tracing::debug!(%source, length = datagram.len(), "this is not SIP");
+                tracing::debug!(%source, length = datagram.len(), "ignored a message that is not SIP");
                 metrics::counter!("switch_sip_dropped_total", "why" => "malformed").increment(1);
             }
         }

@@ -216,7 +216,7 @@ impl Flood {
             Verdict::DropAndTell(dropped) => tracing::warn!(
                 %from,
                 dropped,
-                "a stranger sends more SIP than sip.flood allows: the rest is dropped unread"
+                "an unknown source exceeds sip.flood; dropping its excess messages"
             ),
         }
         metrics::counter!("switch_sip_dropped_total", "why" => "flood").increment(1);

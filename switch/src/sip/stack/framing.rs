@@ -20,11 +20,11 @@ pub(super) enum Frame {
 /// Why a stream cannot be read on: nobody can tell any more where a message ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub(super) enum Torn {
-    #[error("a message is longer than {LONGEST} bytes")]
+    #[error("a message exceeds {LONGEST} bytes")]
     TooLong,
     #[error("a message has no Content-Length, which a stream needs (RFC 3261 §20.14)")]
     NoLength,
-    #[error("a message's Content-Length is no number, or there are two that differ")]
+    #[error("a message has an invalid or conflicting Content-Length")]
     BadLength,
 }
 

@@ -82,13 +82,13 @@ pub(crate) enum Start {
 /// Why a message is dropped although it can be parsed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub(super) enum Flaw {
-    #[error("its {0} is missing or cannot be read")]
+    #[error("{0} is missing or invalid")]
     Incomplete(&'static str),
-    #[error("its {0} stands there more than once, with different values")]
+    #[error("{0} is repeated with different values")]
     Repeated(&'static str),
-    #[error("the method of its CSeq is not its own")]
+    #[error("the CSeq method does not match the request")]
     OtherMethod,
-    #[error("it has too much of this: {0}")]
+    #[error("limit exceeded: {0}")]
     TooMuch(&'static str),
 }
 

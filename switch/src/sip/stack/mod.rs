@@ -125,19 +125,19 @@ pub(crate) struct Stack {
 pub(crate) enum Unreachable {
     #[error("the host name {0} cannot be resolved")]
     Name(String),
-    #[error("the DNS of {0} says that it has no SIP service over this transport")]
+    #[error("DNS lists no SIP service for {0} over this transport")]
     NoService(String),
-    #[error("no {0:?} socket listens for the family of {1}")]
+    #[error("no {0:?} listener for the address family of {1}")]
     NoListener(Transport, IpAddr),
     #[error("{0} cannot be reached: {1}")]
     Network(SocketAddr, String),
     /// Whether anything got there is not known.
-    #[error("the connection to {0} broke: {1}")]
+    #[error("the connection to {0} was lost: {1}")]
     Broken(SocketAddr, String),
     /// Says by itself whose fault it is.
     #[error("{0}")]
     Tls(String),
-    #[error("{0:?} is no SIP URI that can be called")]
+    #[error("{0:?} is not a dialable SIP URI")]
     Uri(String),
     #[error("the phone is not registered or its connection is closed")]
     Phone,
@@ -399,7 +399,7 @@ impl Dispatch {
                 }
             }
             Err(flaw) => {
-                tracing::debug!(%source, %flaw, "a SIP message that cannot be dealt with");
+                tracing::debug!(%source, %flaw, "invalid SIP message");
                 metrics::counter!("switch_sip_dropped_total", "why" => flaw.why()).increment(1);
             }
         }

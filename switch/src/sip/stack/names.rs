@@ -51,7 +51,7 @@ impl Questions {
                     services: services_by_dns(dns),
                 },
                 Err(error) => {
-                    tracing::error!(%error, "sip.dns cannot be used: the system's resolver is asked");
+                    tracing::error!(%error, "invalid sip.dns; using the system resolver");
                     Self::to(None)
                 }
             },
@@ -64,7 +64,7 @@ impl Questions {
                     Err(error) => {
                         tracing::warn!(
                             %error,
-                            "the system names no name server: SRV records of trunks are not asked for"
+                            "the system has no name server; skipping SRV lookups for trunks"
                         );
                         nobody()
                     }

@@ -58,12 +58,12 @@ impl Reader<'_> {
                 Ok(Ok(_)) => heard_at = Instant::now(),
                 Ok(Err(error)) => return Err(error.to_string()),
                 Err(_elapsed) if pinged && answers_pings => {
-                    return Err("it no longer answers our keep-alives".to_owned());
+                    return Err("the peer stopped answering keep-alives".to_owned());
                 }
                 Err(_elapsed)
                     if self.made_by == MadeBy::Peer || heard_at.elapsed() >= self.pace.idle =>
                 {
-                    tracing::debug!(peer = %self.target.address, "a SIP connection has said nothing for long");
+                    tracing::debug!(peer = %self.target.address, "a SIP connection is idle");
                     return Ok(());
                 }
                 Err(_elapsed) => {
@@ -113,7 +113,7 @@ impl Reader<'_> {
         match parsed {
             Some(message) => (self.take)(message, self.target, self.link.local),
             None => {
-                tracing::debug!(peer = %self.target.address, length = bytes.len(), "this is not SIP");
+                tracing::debug!(peer = %self.target.address, length = bytes.len(), "ignored a message that is not SIP");
                 metrics::counter!("switch_sip_dropped_total", "why" => "malformed").increment(1);
             }
         }
@@ -212,7 +212,7 @@ mod tests {
         }
         peer.expect("\r\n\r\n").await;
         let why = timeout(PATIENCE, peer.ended).await.unwrap().unwrap();
-        assert_eq!(why, Err("it no longer answers our keep-alives".to_owned()));
+        assert_eq!(why, Err("the peer stopped answering keep-alives".to_owned()));
         let mut rest = Vec::new();
         peer.far.read_to_end(&mut rest).await.unwrap();
         assert_eq!(rest, b"", "two answers are not a keep-alive of the peer's");

@@ -128,7 +128,7 @@ impl<T: Clone + Send + 'static> Memory<T> {
                 Some(Known { records: found.records, found_at: now, until: now + found.life })
             }
             (None, Some(before)) => {
-                tracing::warn!(name, "no name server answers: what was last known is used");
+                tracing::warn!(name, "no name server responds; using cached addresses");
                 Some(Known { until: now + STALE_LIFE, ..before.clone() })
             }
             (None, None) => None,

@@ -114,7 +114,7 @@ impl Link {
                 Ok(())
             }
             Ok(Err(error)) => Err(error),
-            Err(_elapsed) => Err(io::Error::other("it does not read what we send")),
+            Err(_elapsed) => Err(io::Error::other("the peer is not reading from the connection")),
         }
     }
 
@@ -199,7 +199,7 @@ impl Streams {
             let (stream, peer) = match socket.accept().await {
                 Ok(accepted) => accepted,
                 Err(error) => {
-                    tracing::warn!(%error, "accepting a SIP connection");
+                    tracing::warn!(%error, "failed to accept a SIP connection");
                     // Out of file descriptors: others must end first.
                     tokio::time::sleep(Duration::from_millis(100)).await;
                     continue;
@@ -229,7 +229,7 @@ impl Streams {
                     Ok::<_, io::Error>(streams.open(wire, local, target, MadeBy::Peer, &cell))
                 });
                 if let Err(error) = made.await {
-                    tracing::debug!(%peer, %error, "a SIP connection from outside cannot be used");
+                    tracing::debug!(%peer, %error, "failed to set up an inbound SIP connection");
                     streams.forget(target, &cell);
                 }
             };
@@ -317,7 +317,7 @@ impl Streams {
     ) -> Result<Link, Unreachable> {
         match self.link(target) {
             Some(link) => write(link, bytes, target).await,
-            None => Err(Unreachable::Network(target.address, "its connection is gone".to_owned())),
+            None => Err(Unreachable::Network(target.address, "the connection is closed".to_owned())),
         }
     }
 
@@ -354,13 +354,12 @@ impl Streams {
             let read = AssertUnwindSafe(read).catch_unwind();
             match open.lost.run_until_cancelled(read).await {
                 Some(Ok(Err(why))) => {
-                    tracing::warn!(%peer, %why, "a SIP connection was given up");
+                    tracing::warn!(%peer, %why, "closed a SIP connection");
                 }
                 Some(Err(_panic)) => {
                     tracing::error!(
                         %peer,
-                        "a SIP connection's reader panicked, by a fault of the SIP parser's: the \
-                         connection is given up"
+                        "the SIP parser panicked; closing the connection"
                     );
                 }
                 Some(Ok(Ok(()))) | None => {}

@@ -81,7 +81,7 @@ impl Tls {
             return Ok(self.first + index);
         }
         if known.expected.len() >= LIMIT {
-            return Err(Unreachable::Tls("too many different TLS trunks since the start".into()));
+            return Err(Unreachable::Tls("too many different TLS trunks since startup".into()));
         }
         known.expected.push(Expected { host: peer.host.clone(), trust: peer.trust.clone() });
         Ok(self.first + known.expected.len() - 1)
@@ -104,12 +104,12 @@ impl Tls {
         let index = number.checked_sub(self.first);
         let expected = index.and_then(|index| self.known.lock().expected.get(index).cloned());
         let Some(Expected { host, trust }) = expected else {
-            return Err(Unreachable::Tls("the peer's own connection is gone".to_owned()));
+            return Err(Unreachable::Tls("the peer's inbound connection is closed".to_owned()));
         };
         let config = self.client(&trust).await.map_err(Failure::counted)?;
         let bare = host.trim_start_matches('[').trim_end_matches(']').to_owned();
         let name = ServerName::try_from(bare).map_err(|_invalid| {
-            Failure::new("name", format!("{host} is no name that a certificate can have")).counted()
+            Failure::new("name", format!("{host} is not a valid TLS server name")).counted()
         })?;
         let shaking = TlsConnector::from(config).connect(name, stream);
         let stream =
@@ -169,7 +169,7 @@ impl Tls {
             TlsTrust::Authorities(pem) => {
                 let read = CertificateDer::pem_slice_iter(pem).collect::<Result<Vec<_>, _>>();
                 read.map_err(|error| {
-                    let text = format!("the trunk's authorities cannot be read: {error}");
+                    let text = format!("the trunk's CA certificates cannot be read: {error}");
                     Failure::new("authority", text)
                 })?
             }
@@ -178,7 +178,7 @@ impl Tls {
         let (_added, _ignored) = store.add_parsable_certificates(roots);
         if store.is_empty() {
             let whose = if *trust == TlsTrust::System { "this machine" } else { "the trunk" };
-            let text = format!("{whose} has no certificate of an authority that can be used");
+            let text = format!("{whose} has no usable CA certificate");
             return Err(Failure::new("authority", text));
         }
         let belief = Belief::Authorities { roots: store, by_uri: *trust != TlsTrust::System };
@@ -233,13 +233,13 @@ impl Failure {
                 ("name", format!("is for {}, expected {host}", names(presented)))
             }
             CertificateError::UnknownIssuer => {
-                ("authority", "is of an unknown authority, expected one that is trusted".to_owned())
+                ("authority", "is signed by an untrusted authority".to_owned())
             }
             CertificateError::BadSignature => {
-                ("authority", "is not signed by the authority that it names".to_owned())
+                ("authority", "has an invalid signature".to_owned())
             }
             CertificateError::Other(OtherError(other)) => match fingerprint(other.as_ref()) {
-                Some(found) => ("fingerprint", format!("is not the pinned one, but {found}")),
+                Some(found) => ("fingerprint", format!("does not match the pinned fingerprint: found {found}")),
                 None => ("certificate", format!("cannot be accepted: {other}")),
             },
             other => ("certificate", format!("cannot be accepted: {other}")),
@@ -327,11 +327,11 @@ mod tests {
             (presented(&[]), "is for no name, expected sip.example".to_owned()),
             (
                 CertificateError::UnknownIssuer,
-                "is of an unknown authority, expected one that is trusted".to_owned(),
+                "is signed by an untrusted authority".to_owned(),
             ),
             (
                 CertificateError::Other(OtherError(Arc::new(pinned))),
-                format!("is not the pinned one, but {}", "0".repeat(64)),
+                format!("does not match the pinned fingerprint: found {}", "0".repeat(64)),
             ),
         ];
         for (flaw, expected) in rows {

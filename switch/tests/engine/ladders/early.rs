@@ -92,8 +92,7 @@ async fn a_peer_without_reliable_responses_is_told_where_they_are_required() {
     rig.dial(Peer { reliable: ReliableProvisionals::Required, ..peer(carrier.port) });
     rig.until("Ended").await;
     carrier.assert_content().await;
-    rig.assert_ladder(&["Ended Rejected 420 \"the trunk has no reliable provisional responses, \
-         and its setting requires them\""]);
+    rig.assert_ladder(&["Ended Rejected 420 \"the trunk does not support reliable provisional responses, which its settings require\""]);
 }
 
 /// Lost PRACKs, lost answers to them, and responses in the wrong order.

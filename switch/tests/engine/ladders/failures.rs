@@ -47,7 +47,7 @@ async fn final_responses_are_acknowledged_and_reported() {
         (
             "401 Unauthorized",
             "WWW-Authenticate: Digest realm=\"r\", nonce=\"n\"\n",
-            "Ended Rejected 401 \"the trunk asks for a password, and none is set for it\"",
+            "Ended Rejected 401 \"the trunk requires a password, but none is configured\"",
         ),
     ];
     for (status, headers, ended) in rows {
@@ -77,7 +77,7 @@ async fn a_refused_password_is_not_tried_again() {
             Answer("401 Unauthorized", challenge),
             Recv("ACK"),
         ],
-        &["Ended Rejected 401 \"the trunk refuses the user name or the password that are set for it\""],
+        &["Ended Rejected 401 \"the trunk rejected the configured username or password\""],
         with_password,
     )
     .await;
@@ -93,7 +93,7 @@ async fn an_answer_without_a_common_codec_is_ended_with_bye() {
             Check("BYE", "Reason: Q.850;cause=88"),
             Answer("200 OK", ""),
         ],
-        &["Ended NoCommonMedia 200 \"the peer speaks none of the codecs that we offered\""],
+        &["Ended NoCommonMedia 200 \"the peer supports none of the offered codecs\""],
         |peer| peer,
     )
     .await;
@@ -217,7 +217,7 @@ async fn a_panic_ends_its_leg_and_cancels_the_phone() {
     rig.dial(peer(carrier.port));
     rig.until("Ended").await;
     carrier.assert_content().await;
-    rig.assert_ladder(&["Ringing 180", "Ended EngineFault \"a fault of the engine's\""]);
+    rig.assert_ladder(&["Ringing 180", "Ended EngineFault \"internal call engine error\""]);
 }
 
 /// The intake of commands itself panics, at an event that it delivers: it goes on with the next.
@@ -225,7 +225,7 @@ async fn a_panic_ends_its_leg_and_cancels_the_phone() {
 async fn a_panic_of_the_intake_loses_nothing_else() {
     let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
     let rig = Rig::start().await;
-    rig.panic_at("Ended EngineFault \"the leg was dialled while it lives\"");
+    rig.panic_at("Ended EngineFault \"the leg is already active\"");
     let peer = peer(silent.local_addr().unwrap().port());
     rig.dial(peer.clone());
     rig.dial(peer);
@@ -246,7 +246,7 @@ async fn a_leg_that_lives_is_not_dialled_again() {
     rig.hang_up(HangUpWhy::Requested);
     rig.until("Ended Cancelled").await;
     rig.assert_ladder(&[
-        "Ended EngineFault \"the leg was dialled while it lives\"",
+        "Ended EngineFault \"the leg is already active\"",
         "Ended Cancelled",
     ]);
     // Draining takes no more.

@@ -55,7 +55,7 @@ async fn silence_is_counted_and_a_trunk_that_cannot_be_reached_says_why() {
     let lines = rig.of_trunk("sipp");
     assert_eq!(
         lines[..3],
-        ["Silent 1 no answer came", "Silent 2 no answer came", "Silent 3 no answer came"]
+        ["Silent 1 no response", "Silent 2 no response", "Silent 3 no response"]
     );
     let refused = &rig.of_trunk("refusing")[0];
     assert!(refused.contains("cannot be reached: Connection refused"), "{refused}");

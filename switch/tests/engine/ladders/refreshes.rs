@@ -163,7 +163,7 @@ async fn a_peer_that_lost_the_call_is_ended() {
         ],
         &[
             "Answered PCMA 20 keys",
-            "Ended SessionExpired 481 \"the peer no longer knew the call when its session was refreshed\"",
+            "Ended SessionExpired 481 \"the peer did not recognise the call at the session refresh\"",
         ],
         |peer| peer,
     )

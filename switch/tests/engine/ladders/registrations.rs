@@ -76,12 +76,11 @@ async fn refusals_say_what_is_wrong() {
                 Recv("REGISTER"),
                 Answer("401 Unauthorized", CHALLENGE),
             ],
-            "NotRegistered 401 the trunk refuses the user name or the password that are set for it",
+            "NotRegistered 401 the trunk rejected the configured username or password",
         ),
         (
             &[Recv("REGISTER"), Answer("403 Go Away", "")],
-            "NotRegistered 403 the registrar forbids it (Go Away): it does not like the user name, \
-             the password or our address",
+            "NotRegistered 403 the registrar refused the registration (Go Away): check the username, password and source address",
         ),
         (
             &[Recv("REGISTER"), Answer("404 Not Found", "")],
@@ -89,7 +88,7 @@ async fn refusals_say_what_is_wrong() {
         ),
         (
             &[Recv("REGISTER"), Answer("302 Moved", "")],
-            "NotRegistered 302 the registrar sends us to sip:callee@",
+            "NotRegistered 302 the registrar redirects to sip:callee@",
         ),
     ];
     for (steps, expected) in rows {

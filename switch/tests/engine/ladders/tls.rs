@@ -103,10 +103,10 @@ async fn who_is_not_believed_is_told_of_with_what_was_expected() {
         (
             &good,
             TlsTrust::Authorities(other.pem()),
-            "the trunk's certificate is of an unknown authority, expected one that is trusted"
+            "the trunk's certificate is signed by an untrusted authority"
                 .into(),
         ),
-        (&good, TlsTrust::System, "the trunk's certificate is of an unknown authority".into()),
+        (&good, TlsTrust::System, "the trunk's certificate is signed by an untrusted authority".into()),
         (
             &expired,
             TlsTrust::Authorities(expired.pem()),
@@ -115,12 +115,12 @@ async fn who_is_not_believed_is_told_of_with_what_was_expected() {
         (
             &good,
             TlsTrust::Pinned([7; 32]),
-            format!("the trunk's certificate is not the pinned one, but {found}"),
+            format!("the trunk's certificate does not match the pinned fingerprint: found {found}"),
         ),
         (
             &good,
             TlsTrust::Authorities(Arc::from(&b"nothing"[..])),
-            "the trunk has no certificate of an authority that can be used".into(),
+            "the trunk has no usable CA certificate".into(),
         ),
     ];
     for (identity, trust, text) in rows {
@@ -130,7 +130,7 @@ async fn who_is_not_believed_is_told_of_with_what_was_expected() {
         rig.until("Ended").await;
         let lines = rig.lines();
         // Of the system's authorities there may be none where the test runs.
-        let none = "this machine has no certificate of an authority that can be used";
+        let none = "this machine has no usable CA certificate";
         let expected =
             [format!("Ended Unreachable \"{text}"), format!("Ended Unreachable \"{none}")];
         assert!(expected.iter().any(|begin| lines[0].starts_with(begin)), "{text}: {lines:?}");

@@ -23,7 +23,7 @@ pub async fn check(app: &App, token: &str) -> Result<SignedIn, AppError> {
     let holder = access_token::read(&known.keys, token, now).map_err(|unfit| match unfit {
         Unfit::Expired => ended(),
         Unfit::UnknownKey | Unfit::Forged => {
-            AppError::new(UNAUTHORIZED).with_detail("the access token is not valid")
+            AppError::new(UNAUTHORIZED).with_detail("the access token is invalid")
         }
     })?;
     if !is_live(app, &holder.session).await? {
@@ -35,7 +35,7 @@ pub async fn check(app: &App, token: &str) -> Result<SignedIn, AppError> {
         None => {
             if let Some(session) = platform_side::get(app.store().reader(), &holder.session).await?
             {
-                end::end_for_good(app, &session, "the user may not sign in any more").await;
+                end::end_for_good(app, &session, "the user is no longer allowed to sign in").await;
             }
             Err(ended())
         }

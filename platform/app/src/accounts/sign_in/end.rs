@@ -18,7 +18,7 @@ pub async fn end(app: &App, signed_in: &SignedIn, id: &str) -> Result<(), AppErr
     let user = &signed_in.user;
     let own = sessions::list(app.store().reader(), &user.account, &user.email, now).await?;
     let session = own.into_iter().find(|session| session.id == id).ok_or_else(|| {
-        AppError::new(NOT_FOUND).with_detail("you have no session with this id that is not over")
+        AppError::new(NOT_FOUND).with_detail("active session not found")
     })?;
     write(app, session, &signed_in.who(), json!({})).await?;
     Ok(())
@@ -28,7 +28,7 @@ pub async fn end(app: &App, signed_in: &SignedIn, id: &str) -> Result<(), AppErr
 /// the next request tries again.
 pub(super) async fn end_for_good(app: &App, session: &Session, why: &str) {
     if let Err(error) = write(app, session.clone(), "platform", json!({ "why": why })).await {
-        tracing::error!(%error, session = %session.id, "a session that must end cannot be ended");
+        tracing::error!(%error, session = %session.id, "failed to end a session");
     }
 }
 

@@ -104,7 +104,7 @@ pub fn begin(
     account: Option<String>,
 ) -> Result<Begun, AppError> {
     if !metadata.is_of(provider) {
-        let detail = format!("the provider calls itself {}", metadata.issuer);
+        let detail = format!("the provider's issuer is {}", metadata.issuer);
         return Err(AppError::new(PROVIDER_REFUSED).with_detail(detail));
     }
     let fresh = || {
@@ -128,7 +128,7 @@ pub fn begin(
     let until = app.clock().now().plus_ms(TAKES_AT_MOST_MS);
     let attempt = Attempt { state, nonce, verifier, account, until };
     let text = serde_json::to_string(&attempt).map_err(|error| {
-        tracing::error!(%error, "a sign-in by a provider cannot be sealed");
+        tracing::error!(%error, "failed to encrypt the single sign-on state");
         AppError::new(INTERNAL)
     })?;
     let sealed = app.keyring().seal(&place(provider), &Plain::new(text), app.random());
@@ -149,7 +149,7 @@ pub fn resume(
     let attempt = text.and_then(|text| serde_json::from_str::<Attempt>(text.expose()).ok());
     let is_it = |attempt: &Attempt| attempt.state == state && app.clock().now() < attempt.until;
     attempt.filter(is_it).ok_or_else(|| {
-        let detail = "this browser has not begun to sign in here, or too long ago: begin again";
+        let detail = "the sign-in expired or was started in another browser: sign in again";
         AppError::new(PROVIDER_REFUSED).with_detail(detail)
     })
 }
@@ -189,12 +189,12 @@ pub async fn finish(
     let accounts = accounts_of(app, provider, &email, attempt.account.as_deref()).await?;
     let [account] = accounts.as_slice() else {
         return Err(match accounts.len() {
-            0 => refused(&format!("no account that the provider serves has the user {email}")),
+            0 => refused(&format!("{email} is not a user of any account that uses this provider")),
             _ => AppError::new(CHOOSE_ACCOUNT),
         });
     };
     let user = entitled(app, account, &email)
-        .ok_or_else(|| refused(&format!("{email} may not sign in at present")))?;
+        .ok_or_else(|| refused(&format!("{email} is not allowed to sign in")))?;
     let claimed = UserIdentity {
         account: account.clone(),
         email: email.clone(),
@@ -296,12 +296,12 @@ fn claims_of(
     rules: &Rules<'_>,
     now: Micros,
 ) -> Result<UserClaims, &'static str> {
-    let header = jsonwebtoken::decode_header(token).map_err(|_| "its token is no JWT")?;
+    let header = jsonwebtoken::decode_header(token).map_err(|_| "the ID token is not a JWT")?;
     if header.crit.is_some() || !ALGORITHMS.contains(&header.alg) {
-        return Err("its token is not signed with a key of its own");
+        return Err("the ID token is not signed with an asymmetric key");
     }
     let key = key_named(keys, header.kid.as_deref());
-    let key = key.ok_or("its token is signed with a key that it does not have")?;
+    let key = key.ok_or("the ID token is signed with an unknown key")?;
     let mut checks = Validation::new(header.alg);
     checks.set_issuer(&[rules.issuer]);
     checks.set_audience(&[rules.client_id]);
@@ -309,16 +309,16 @@ fn claims_of(
     // By the library's own clock; ours is below.
     checks.validate_exp = false;
     let claims = jsonwebtoken::decode::<Claims>(token, &key, &checks)
-        .map_err(|_| "its token is not signed by it, or not for us")?
+        .map_err(|_| "the ID token has an invalid signature, issuer or audience")?
         .claims;
     if now.second() >= claims.exp.saturating_add(CLOCK_OFF_S) {
-        return Err("its token has expired");
+        return Err("the ID token has expired");
     }
     if claims.nonce.as_deref() != Some(rules.nonce) {
-        return Err("its token is of another sign-in");
+        return Err("the ID token belongs to another sign-in");
     }
     if claims.azp.is_some_and(|party| party != rules.client_id) {
-        return Err("its token is for somebody else");
+        return Err("the ID token was issued to another client");
     }
     Ok(claims.user)
 }

@@ -137,7 +137,7 @@ pub(super) async fn with_access(
     let key = signing_keys::to_sign_with(app).await?;
     let issued = access_token::issue(&key, &holder, app.clock().now());
     let (access_token, expires_at) = issued.map_err(|error| {
-        tracing::error!(%error, "an access token cannot be signed");
+        tracing::error!(%error, "failed to sign an access token");
         AppError::new(INTERNAL)
     })?;
     let me = me(app, signed_in).await?;

@@ -105,7 +105,7 @@ pub(crate) async fn confirm(
     let tries = tries(&user.email, client);
     take_try(app, &tries)?;
     if who_has(app, vec![Arc::clone(user)], password).await?.is_empty() {
-        return Err(AppError::field(SIGN_IN_REFUSED, field, "this is not your password"));
+        return Err(AppError::field(SIGN_IN_REFUSED, field, "incorrect password"));
     }
     app.sign_in_context().throttle().forgive(&tries);
     Ok(())
@@ -169,7 +169,7 @@ async fn refused(app: &App, email: &str, client: &Client) -> AppError {
         })
         .await;
     if let Err(error) = written {
-        tracing::warn!(%error, "a refused sign-in is not in the audit log");
+        tracing::warn!(%error, "failed to audit a rejected sign-in");
     }
     AppError::new(SIGN_IN_REFUSED)
 }
@@ -207,7 +207,7 @@ async fn hashing<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, AppError> {
     let failed = |error: &dyn std::fmt::Display| {
-        tracing::error!(%error, "a password cannot be hashed");
+        tracing::error!(%error, "failed to hash a password");
         AppError::new(INTERNAL)
     };
     let _place = app.sign_in_context().hashing.acquire().await.map_err(|error| failed(&error))?;

@@ -29,7 +29,7 @@ pub async fn refresh(app: &App, shown: &Plain) -> Result<Opened, AppError> {
         let row = platform_side::get(app.store().reader(), &token.session).await?;
         let session = row.filter(|session| session.is_live(now)).ok_or_else(ended)?;
         let Some(user) = super::check::entitled(app, &session.account, &session.email) else {
-            end_for_good(app, &session, "the user may not sign in any more").await;
+            end_for_good(app, &session, "the user is no longer allowed to sign in").await;
             return Err(ended());
         };
         let signed_in = SignedIn { user, session: session.id.as_str().into() };
@@ -39,7 +39,7 @@ pub async fn refresh(app: &App, shown: &Plain) -> Result<Opened, AppError> {
                 return with_access(app, &signed_in, next, session.expires_at).await;
             }
             Standing::Copied => {
-                tracing::warn!(session = %session.id, "a refresh token was used twice: its session ends");
+                tracing::warn!(session = %session.id, "a refresh token was reused; ending its session");
                 end_for_good(app, &session, "a refresh token was used twice").await;
                 return Err(ended());
             }

@@ -73,12 +73,12 @@ pub async fn confirm(app: &App, signed_in: &SignedIn, code: &str) -> Result<Vec<
     let user = &signed_in.user;
     let facts = user_facts::get(app.store().reader(), &user.account, &user.email).await?;
     let pending = facts.factor_pending.clone().ok_or_else(|| {
-        AppError::new(CONFLICT).with_detail("there is no second factor to confirm: begin one first")
+        AppError::new(CONFLICT).with_detail("two-factor authentication setup has not been started")
     })?;
     take_try(app, user)?;
     let secret = opened(app, user, &pending)?;
     let step = totp::step_of(&secret, code, 0, app.clock().now())
-        .ok_or_else(|| AppError::field(SIGN_IN_REFUSED, "code", "not a code of this app now"))?;
+        .ok_or_else(|| AppError::field(SIGN_IN_REFUSED, "code", "the verification code is incorrect or expired"))?;
     let codes: Vec<String> = (0..RECOVERY_CODES).map(|_| recovery_code(app)).collect();
     let recovery = codes.iter().map(|code| hash(app, code)).collect();
     let who = signed_in.who().to_string();
@@ -203,17 +203,17 @@ async fn change(
             })
         })
         .await?;
-    let changed_meanwhile = "the second factor is set already, or was changed meanwhile";
+    let changed_meanwhile = "two-factor authentication is already enabled or has just changed";
     fits.then_some(()).ok_or_else(|| AppError::new(CONFLICT).with_detail(changed_meanwhile))
 }
 
 fn opened(app: &App, user: &User, sealed: &str) -> Result<Vec<u8>, AppError> {
     let opened = app.keyring().unseal(&place(user), &Sealed::of_stored(sealed));
     let secret = opened.map_err(|error| error.to_string()).and_then(|secret| {
-        hex::decode(secret.expose()).map_err(|_| "it is not hexadecimal".to_owned())
+        hex::decode(secret.expose()).map_err(|_| "invalid hexadecimal".to_owned())
     });
     secret.map_err(|error| {
-        tracing::error!(user = %user.email, %error, "the secret of a second factor cannot be used");
+        tracing::error!(user = %user.email, %error, "failed to load a two-factor authentication secret");
         AppError::new(INTERNAL)
     })
 }

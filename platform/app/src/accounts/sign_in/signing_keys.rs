@@ -55,7 +55,7 @@ async fn read(app: &App) -> Result<Arc<Known>, AppError> {
         let sealed = Sealed::of_stored(row.sealed);
         let opened = app.keyring().unseal(&place(&row.id), &sealed);
         let opened = opened.inspect_err(|error| {
-            tracing::error!(key = %row.id, %error, "a key of access tokens cannot be used");
+            tracing::error!(key = %row.id, %error, "failed to load an access token key");
         });
         let mut secret = [0; 32];
         hex::decode_to_slice(opened.ok()?.expose(), &mut secret).ok()?;

@@ -221,9 +221,9 @@ async fn each_role_acts_where_it_belongs() {
 async fn sub_accounts_have_one_level_and_operators_stand_apart() {
     let world = World::open().await;
     let cases = [
-        ("accounts: [{ sid: a, parent: nowhere }]", "there is no account"),
-        ("accounts: [{ sid: a, parent: a }]", "one level"),
-        ("accounts: [{ sid: a }, { sid: b, parent: a }, { sid: c, parent: b }]", "one level"),
+        ("accounts: [{ sid: a, parent: nowhere }]", "not found"),
+        ("accounts: [{ sid: a, parent: a }]", "cannot be nested"),
+        ("accounts: [{ sid: a }, { sid: b, parent: a }, { sid: c, parent: b }]", "cannot be nested"),
     ];
     for (text, said) in cases {
         let error = world.apply(text).await.unwrap_err().to_string();
@@ -232,7 +232,7 @@ async fn sub_accounts_have_one_level_and_operators_stand_apart() {
     let text = "accounts: [{ sid: a, users: [{ email: a@b.c, role: operator }] }]";
     let error =
         crate::config::documents::read("f", text, world.folder.path(), &|_| None).unwrap_err();
-    assert!(error.to_string().contains("they stand under `operators:`"), "{error}");
+    assert!(error.to_string().contains("list them under `operators:`"), "{error}");
 }
 
 #[tokio::test]

@@ -91,7 +91,7 @@ pub async fn accept(app: &App, wish: Acceptance, client: &Client) -> Result<Open
             }
             (Purpose::Invitation, Some(_)) => {
                 return Err(
-                    AppError::new(CONFLICT).with_detail("the account has this user already")
+                    AppError::new(CONFLICT).with_detail("this user already exists in the account")
                 );
             }
         };

@@ -26,12 +26,12 @@ pub(crate) async fn may_put(
     let rows = resources::of_account(app.store().reader(), KIND, &sent.account).await?;
     let stored = rows.iter().find(|row| row.key == sent.key).and_then(user);
     let Some(stored) = stored else {
-        let detail = "the account has no user with this address: invite them by POST /api/v1/invitations, or name them in a file for `yunling apply`";
+        let detail = "user not found: invite the user, or add them with `yunling apply`";
         return Err(AppError::new(NOT_FOUND).with_detail(detail));
     };
     may_change(scopes, stored.role)?;
     if !sent.secrets.is_empty() {
-        let detail = "only the user sets it: POST /api/v1/users/{email}/password-reset makes a link for that";
+        let detail = "only the user can set the password: create a password reset link instead";
         return Err(AppError::field(BAD_PARAMETER, "password", detail));
     }
     let wanted: UserDoc = serde_json::from_value(Value::Object(sent.doc.clone()))

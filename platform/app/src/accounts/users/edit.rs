@@ -142,7 +142,7 @@ pub(super) fn read(doc: &StoredDoc) -> Option<UserDoc> {
 
 /// What those are told who name nobody.
 pub(super) fn nobody() -> AppError {
-    AppError::new(NOT_FOUND).with_detail("the account has no user with this address")
+    AppError::new(NOT_FOUND).with_detail("user not found")
 }
 
 /// A user that no file knows.

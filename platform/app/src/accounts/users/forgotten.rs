@@ -35,7 +35,7 @@ pub fn send_forgotten(app: &App, email: &str, client: &Client, lang: Lang) -> Re
         for account in accounts {
             let Some(user) = entitled(&app, &account, &email) else { continue };
             if let Err(error) = send(&app, &user, &who, lang).await {
-                tracing::error!(to = %email, %error, "a link to set another password is not made");
+                tracing::error!(to = %email, %error, "failed to create a password reset link");
             }
         }
     });

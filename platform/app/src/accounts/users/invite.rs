@@ -59,7 +59,7 @@ pub async fn invite(
     let name = name.map(str::trim).filter(|name| !name.is_empty());
     let name = name.map(|name| name.parse::<Text<128>>().map_err(|problem| bad("name", problem)));
     if app.directory().user(caller.account(), &email).is_some() {
-        return Err(AppError::field(CONFLICT, "email", "the account has this user already"));
+        return Err(AppError::field(CONFLICT, "email", "this user already exists in the account"));
     }
     let name = name.transpose()?.map(|name| name.to_string());
     room::for_guest(app, caller.account(), &email).await?;
@@ -119,7 +119,7 @@ pub async fn withdraw(app: &App, caller: &Granted<ManageUsers>, id: &str) -> Res
             })
         })
         .await?;
-    let missing = "the account has no invitation with this id that was not used";
+    let missing = "pending invitation not found";
     was_there.then_some(()).ok_or_else(|| AppError::new(NOT_FOUND).with_detail(missing))
 }
 

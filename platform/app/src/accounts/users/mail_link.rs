@@ -61,11 +61,11 @@ fn letter(
         }
         (Purpose::Invitation, Lang::En) => {
             let who =
-                by.map_or_else(|| "You are invited".to_owned(), |by| format!("{by} invites you"));
+                by.map_or_else(|| "You have been invited".to_owned(), |by| format!("{by} has invited you"));
             (
                 format!("Invitation to Yunling: {name}"),
                 format!(
-                    "{who} to the account {name} on Yunling.\n\nSet a password here, and you are in:\n{url}\n\nThe link works once, until {until} ({zone}).\n"
+                    "{who} to the account {name} on Yunling.\n\nSet a password to accept the invitation:\n{url}\n\nThe link can be used once and expires at {until} ({zone}).\n"
                 ),
             )
         }
@@ -81,9 +81,9 @@ fn letter(
         (Purpose::PasswordReset, Lang::En) => {
             let who = by.unwrap_or("Somebody");
             (
-                format!("Another password for Yunling: {name}"),
+                format!("Reset your Yunling password: {name}"),
                 format!(
-                    "{who} asked for another password for you in the account {name} on Yunling.\n\nSet it here:\n{url}\n\nThe link works once, until {until} ({zone}). If you do not need it, do nothing: your password stays.\n"
+                    "{who} requested a password reset for your user in the account {name} on Yunling.\n\nSet a new password:\n{url}\n\nThe link can be used once and expires at {until} ({zone}). To keep your current password, ignore this email.\n"
                 ),
             )
         }

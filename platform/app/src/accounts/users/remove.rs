@@ -20,7 +20,7 @@ pub async fn remove(app: &App, caller: &Granted<ManageUsers>, email: &str) -> Re
         may_change(&scopes, doc.role)?;
         if let Owner::Set(set) = &stored.owner {
             return Err(AppError::new(CONFLICT).with_detail(format!(
-                "managed by {set}, which would bring the user back: remove them there, or disable them here"
+                "this user is managed by {set}: remove the user from that file, or disable the user here"
             )));
         }
         let detail = json!({ "role": doc.role });

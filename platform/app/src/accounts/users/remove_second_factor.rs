@@ -33,7 +33,7 @@ pub async fn remove_operators_second_factor(
 ) -> Result<(), AppError> {
     let (directory, platform) = (app.directory(), AccountId::new(""));
     let user = directory.user(&platform, email).ok_or_else(|| {
-        AppError::new(NOT_FOUND).with_detail("the platform has no operator with this address")
+        AppError::new(NOT_FOUND).with_detail("no operator has this email address")
     })?;
     drop_second_factor(app, user, operator.who()).await
 }

@@ -16,13 +16,13 @@ use yunling_store::invitations::Invitation;
 pub(super) fn may_give(scopes: &Scopes, role: Role) -> Result<(), AppError> {
     if role == Role::Operator {
         let detail =
-            "an account has no operators: expected owner, admin, analyst, supervisor or agent";
+            "the operator role is not available in an account: expected owner, admin, analyst, supervisor or agent";
         return Err(AppError::field(BAD_PARAMETER, "role", detail));
     }
     if scopes.cover(&role.scopes()) {
         Ok(())
     } else {
-        Err(AppError::field(SCOPE_MISSING, "role", "this role may do more than you"))
+        Err(AppError::field(SCOPE_MISSING, "role", "this role has permissions that you lack"))
     }
 }
 
@@ -34,7 +34,7 @@ pub(super) fn may_change(scopes: &Scopes, role: Role) -> Result<(), AppError> {
     if scopes.cover(&role.scopes()) {
         Ok(())
     } else {
-        Err(AppError::new(SCOPE_MISSING).with_detail("this user may do more than you"))
+        Err(AppError::new(SCOPE_MISSING).with_detail("this user has permissions that you lack"))
     }
 }
 

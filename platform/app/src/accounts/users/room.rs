@@ -16,5 +16,5 @@ pub(super) async fn for_guest(app: &App, account: &AccountId, email: &str) -> Re
     if users + others < MOST_OF_A_KIND {
         return Ok(());
     }
-    Err(full("users and open invitations", MOST_OF_A_KIND))
+    Err(full("users and pending invitations", MOST_OF_A_KIND))
 }

@@ -19,7 +19,7 @@ pub async fn unready(app: &App) -> Result<usize, StoreError> {
     let left = unready_of(app.store().reader(), app.settings().node.0).await?;
     for (account, id) in &left {
         drop_all(app, account, id).await?;
-        tracing::info!(request = %id, "a batch that was never answered was dropped");
+        tracing::info!(request = %id, "dropped an unacknowledged batch");
     }
     Ok(left.len())
 }
@@ -34,7 +34,7 @@ pub async fn lost(app: &App) -> Result<usize, StoreError> {
     let left = unready_of_gone(app.store().reader(), now.plus_ms(-LONGEST_MS), now).await?;
     for (account, id) in &left {
         drop_all(app, account, id).await?;
-        tracing::info!(request = %id, "a batch was dropped whose node is gone");
+        tracing::info!(request = %id, "dropped a batch of a dead node");
     }
     Ok(left.len())
 }
@@ -42,7 +42,7 @@ pub async fn lost(app: &App) -> Result<usize, StoreError> {
 /// Drops one. Where that fails the next start does it.
 pub(super) async fn one(app: &App, account: &AccountId, id: &RequestId) {
     if let Err(error) = drop_all(app, account, id).await {
-        tracing::warn!(%error, request = %id, "a batch that was refused is dropped by the next start");
+        tracing::warn!(%error, request = %id, "failed to drop a rejected batch; the next start will drop it");
     }
 }
 

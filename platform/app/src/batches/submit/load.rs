@@ -91,7 +91,7 @@ pub(super) async fn run(
         let loaded = load(&app, request, batch, numbers, last, waits).await;
         match loaded {
             Ok(None) => {
-                tracing::info!(request = %id, "a batch was dropped: whoever sent it has gone");
+                tracing::info!(request = %id, "dropped a batch because the client disconnected");
                 discard::one(&app, &account, &id).await;
                 Err(AppError::new(INTERNAL))
             }
@@ -110,7 +110,7 @@ pub(super) async fn run(
     let answer = loading.await;
     drop(asker);
     answer.unwrap_or_else(|error| {
-        tracing::error!(%error, "writing a batch failed");
+        tracing::error!(%error, "failed to store a batch");
         Err(AppError::new(INTERNAL))
     })
 }

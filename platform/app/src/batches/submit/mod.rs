@@ -90,7 +90,7 @@ async fn decide_and_store(
     let application = notices::submit::application(account, &request.appid)?;
     if request.to == FieldText::NotText {
         let expected =
-            "expected one text with commas between the numbers, \"13800100001,13900100002\"";
+            "expected a string of comma-separated numbers, such as \"13800100001,13900100002\"";
         return Err(bad("to", expected));
     }
     let pool = caller_id_pools::read_name("from", &request.from, &request.from_pool)?;
@@ -104,7 +104,7 @@ async fn decide_and_store(
     let answered = load::Answered { envelope, place: place.clone() };
     let accepted = load::run(app, account, application, checked, answered).await?;
     if !accepted.replayed {
-        tracing::info!(request = %accepted.request_id, total, "a batch was accepted");
+        tracing::info!(request = %accepted.request_id, total, "batch accepted");
     }
     Ok(accepted)
 }
@@ -141,7 +141,7 @@ async fn examine(
         Ok(checked)
     });
     examined.await.unwrap_or_else(|error| {
-        tracing::error!(%error, "reading the numbers of a batch failed");
+        tracing::error!(%error, "failed to read a batch's numbers");
         Err(AppError::new(INTERNAL))
     })
 }
@@ -160,7 +160,7 @@ async fn room_for(app: &App, account: &Account, total: u32) -> Result<(), AppErr
     let waiting = batches::waiting_of(app.store().reader(), &account.id).await?;
     if waiting + u64::from(total) > u64::from(most) {
         let detail = format!(
-            "{waiting} numbers of the account's batches wait already, and this one has {total}: at most {most} may"
+            "the account's batches have {waiting} pending numbers and this batch adds {total}: the limit is {most}"
         );
         return Err(AppError::new(QUEUE_FULL).with_detail(detail).retry_after(QUEUE_RETRY_S));
     }

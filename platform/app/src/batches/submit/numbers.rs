@@ -74,9 +74,9 @@ pub(super) fn read(
     }
     let detail = match first_problem {
         Some(problem) => {
-            format!("no entry is a number that can be called; the first: {}", problem.detail)
+            format!("no valid number; the first error: {}", problem.detail)
         }
-        None => "expected numbers between commas".to_owned(),
+        None => "expected comma-separated numbers".to_owned(),
     };
     Err(AppError::field(BAD_NUMBER, "to", detail))
 }

@@ -41,11 +41,11 @@ impl BatchRoom {
             Err(AppError::new(OVERLOADED).with_detail(detail).retry_after(RETRY_S))
         };
         if held.values().sum::<usize>() >= MOST_HELD {
-            return refusal(format!("{MOST_HELD} batches are being taken in already"));
+            return refusal(format!("{MOST_HELD} batches are already being imported"));
         }
         let own = held.entry(account.clone()).or_default();
         if *own >= MOST_OF_ACCOUNT {
-            return refusal(format!("{own} batches of the account are being taken in already"));
+            return refusal(format!("{own} batches of this account are already being imported"));
         }
         *own += 1;
         let (room, account) = (Arc::clone(&self.0), account.clone());

@@ -81,7 +81,7 @@ async fn remove(app: &App, export: &Export) -> bool {
     match objects.delete(&file::object_key(export)).await {
         Ok(()) | Err(ObjectError::NotFound) => true,
         Err(ObjectError::Unavailable(error)) => {
-            tracing::warn!(export = export.ordered.id, error, "an export cannot be deleted");
+            tracing::warn!(export = export.ordered.id, error, "failed to delete an export");
             false
         }
     }

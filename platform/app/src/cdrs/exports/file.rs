@@ -148,7 +148,7 @@ fn open(
     let no_file = || std::io::Error::other("an empty file cannot be opened");
     let mut out = Out::open(path, 0)?.ok_or_else(no_file)?;
     let sheet = Sheet::begin(format, &mut out)?;
-    let sheet = sheet.ok_or_else(|| std::io::Error::other("a push has no file"))?;
+    let sheet = sheet.ok_or_else(|| std::io::Error::other("a push export has no file"))?;
     Ok((Writing { out, sheet }, Reading::From(None), Progress::default()))
 }
 
@@ -185,7 +185,7 @@ pub(super) async fn let_go(app: &App, export: &Export) {
         Ok(Some(known)) if is_of_use(&known, app.clock().now()) => {}
         Ok(_) => discard(&path(app, export)).await,
         Err(error) => {
-            tracing::warn!(export = export.ordered.id, %error, "an export's file is left for later");
+            tracing::warn!(export = export.ordered.id, %error, "postponed deleting an export file");
         }
     }
 }
@@ -195,6 +195,6 @@ pub(super) async fn discard(path: &Path) {
     if let Err(error) = tokio::fs::remove_file(path).await
         && error.kind() != std::io::ErrorKind::NotFound
     {
-        tracing::warn!(path = %path.display(), %error, "an export's file cannot be deleted");
+        tracing::warn!(path = %path.display(), %error, "failed to delete an export file");
     }
 }

@@ -79,7 +79,7 @@ pub async fn open(app: &App, export: &Export, range: Option<&str>) -> Result<Dow
         }
         state => {
             let detail = format!(
-                "its state is {}, its format {}",
+                "the export's state is {} and its format is {}",
                 state.as_str(),
                 export.ordered.format.public_name()
             );
@@ -124,13 +124,13 @@ async fn in_objects(
 ) -> Result<Bytes, AppError> {
     let key = file::object_key(export);
     let Some(objects) = app.objects() else {
-        tracing::error!(key, "an export lies in an object store, and none is configured");
+        tracing::error!(key, "an export is in an object store, but none is configured");
         return Err(AppError::new(RECORDING_STORE_UNAVAILABLE));
     };
     match objects.get(&key, part).await {
         Ok(bytes) => Ok(bytes),
         Err(error @ (ObjectError::NotFound | ObjectError::Unavailable(_))) => {
-            tracing::error!(key, %error, "the object store gives no export");
+            tracing::error!(key, %error, "failed to fetch an export from the object store");
             Err(AppError::new(RECORDING_STORE_UNAVAILABLE))
         }
     }
@@ -147,12 +147,12 @@ async fn on_disk(
     let unreadable = |error: std::io::Error| {
         let (path, refusal) = (path.display(), AppError::new(RECORDING_STORE_UNAVAILABLE));
         if error.kind() == ErrorKind::NotFound && *node != app.settings().node.0.to_string() {
-            tracing::error!(%path, node, "an export lies on another node: give all nodes the same `exports.folder`, or an object store");
+            tracing::error!(%path, node, "an export is on another node: give all nodes the same `exports.folder`, or an object store");
             return refusal.with_detail(format!(
-                "the file lies on node {node} and cannot be had from this one: tell the platform's operator"
+                "the file is on node {node} and is not accessible from this node: contact the platform operator"
             ));
         }
-        tracing::error!(%path, %error, "an export cannot be read");
+        tracing::error!(%path, %error, "failed to read an export");
         refusal
     };
     let mut file = tokio::fs::File::open(&path).await.map_err(unreadable)?;

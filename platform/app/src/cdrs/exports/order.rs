@@ -77,7 +77,7 @@ async fn store<S: ScopeKind>(
 ) -> Result<Once<String>, AppError> {
     let account = caller.account().clone();
     if exports::open(app.store().reader(), &account).await? >= MAX_OPEN {
-        let detail = format!("{MAX_OPEN} exports of the account wait or run already");
+        let detail = format!("the account already has {MAX_OPEN} queued or running exports");
         return Err(AppError::new(TOO_MANY_EXPORTS).with_detail(detail).retry_after(RETRY_S));
     }
     tell::check(app, caller, &wanted)?;
@@ -173,7 +173,7 @@ pub(super) fn may_see<S: ScopeKind>(caller: &Granted<S>, export: &Export) -> Res
         (ordered.sees_recordings, Scope::ReadRecordings),
     ] {
         if is_shown && !caller.scopes().include(scope) {
-            let detail = format!("the file shows what needs the scope {scope}");
+            let detail = format!("this file requires the scope {scope}");
             return Err(AppError::new(SCOPE_MISSING).with_detail(detail));
         }
     }
@@ -181,5 +181,5 @@ pub(super) fn may_see<S: ScopeKind>(caller: &Granted<S>, export: &Export) -> Res
 }
 
 pub(super) fn unknown(id: &str) -> AppError {
-    AppError::new(NOT_FOUND).with_detail(format!("the account has no export {id}"))
+    AppError::new(NOT_FOUND).with_detail(format!("export {id} not found"))
 }

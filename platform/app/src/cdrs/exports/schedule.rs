@@ -83,9 +83,9 @@ async fn store<S: ScopeKind>(
     let now = app.clock().now();
     let next_at = cron
         .next_after(zone, now)
-        .ok_or_else(|| bad_cron("expected a time that comes within eight years".to_owned()))?;
+        .ok_or_else(|| bad_cron("expected a schedule that runs within eight years".to_owned()))?;
     if export_schedules::count(app.store().reader(), &account).await? >= MAX_SCHEDULES {
-        let detail = format!("the account has {MAX_SCHEDULES} schedules already");
+        let detail = format!("the account has reached its limit of {MAX_SCHEDULES} export schedules");
         return Err(AppError::new(TOO_MANY_EXPORTS).with_detail(detail));
     }
     let sight = order.sight(caller);
@@ -173,7 +173,7 @@ pub async fn delete<S: ScopeKind>(
 }
 
 fn unknown(id: &str) -> AppError {
-    AppError::new(NOT_FOUND).with_detail(format!("the account has no schedule of exports {id}"))
+    AppError::new(NOT_FOUND).with_detail(format!("export schedule {id} not found"))
 }
 
 /// Orders the exports of schedules that are due. One that was due several times while nobody looked
@@ -186,7 +186,7 @@ pub async fn fire_due(app: &App) -> Result<u64, StoreError> {
     let mut fired = 0;
     for schedule in platform_side::due(app.store().reader(), now, TURN).await? {
         let Some((covered_to, next_at)) = next_after(&schedule, now) else {
-            tracing::error!(schedule = schedule.id, "a schedule of exports cannot be understood");
+            tracing::error!(schedule = schedule.id, "invalid stored export schedule");
             continue;
         };
         let export = NewExport {

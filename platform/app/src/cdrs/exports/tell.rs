@@ -28,12 +28,12 @@ pub(super) fn check<S: ScopeKind>(
 ) -> Result<(), AppError> {
     let is_sent = wanted.format == ExportFormat::Push || wanted.tells.is_some();
     if is_sent && !caller.scopes().include(Scope::ResendDeliveries) {
-        let detail = format!("callbacks need the scope {}", Scope::ResendDeliveries);
+        let detail = format!("callbacks require the scope {}", Scope::ResendDeliveries);
         return Err(AppError::new(SCOPE_MISSING).with_detail(detail));
     }
     let Some(application) = &wanted.tells else { return Ok(()) };
     if app.directory().application(caller.account(), application).is_none() {
-        let detail = format!("the account has no application {application}");
+        let detail = format!("application {application} not found");
         return Err(AppError::field(BAD_PARAMETER, FIELD, detail));
     }
     if push::url(app, caller.account(), application).is_none() {
@@ -55,7 +55,7 @@ pub(super) fn callback(
     let ordered = &export.ordered;
     let application = ordered.tells.clone()?;
     let Some(url) = push::url(app, &ordered.account, &application) else {
-        tracing::warn!(export = ordered.id, %application, "nobody is told of an export: there is no cdr_url any more");
+        tracing::warn!(export = ordered.id, %application, "skipped an export callback because cdr_url is no longer set");
         return None;
     };
     let directory = app.directory();

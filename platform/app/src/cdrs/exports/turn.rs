@@ -32,7 +32,7 @@ const GIVE_UP_MS: i64 = 24 * 3_600 * 1_000;
 /// The queue under which an operator sees exports.
 pub const QUEUE: &str = jobs::EXPORTS_QUEUE;
 /// Why an export has failed that is held.
-const DIED_OF: &str = "the platform's process ended in its midst again and again";
+const DIED_OF: &str = "the export was interrupted repeatedly by server crashes";
 /// When an export is tried again that panicked.
 const PANICKED_MS: i64 = 60_000;
 
@@ -79,7 +79,7 @@ pub(super) enum TurnEnd {
 /// Why a turn came to a stop.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Stopped {
-    #[error("its file: {0}")]
+    #[error("export file: {0}")]
     Disk(#[from] io::Error),
     #[error("{0}")]
     Objects(String),
@@ -179,16 +179,16 @@ async fn one_turn(
             if in_objects || !is_ours {
                 file::let_go(app, export).await;
             }
-            tracing::info!(export = id, account = %export.ordered.account, records, "an export is ready");
+            tracing::info!(export = id, account = %export.ordered.account, records, "export ready");
         }
         Ok(TurnEnd::GoesOn(due_at)) => give_back(app, id, holder, due_at).await?,
-        Ok(TurnEnd::Lost) => tracing::info!(export = id, "an export was given up by this node"),
+        Ok(TurnEnd::Lost) => tracing::info!(export = id, "this node abandoned an export"),
         Err(stopped) => {
             metrics::counter!("yunling_exports_stopped_total").increment(1);
             let now = app.clock().now();
             let stuck_ms = app.export_context().stuck.stopped(id, &export.progress, now);
             if stuck_ms > GIVE_UP_MS {
-                tracing::error!(export = id, error = %stopped, "an export has failed");
+                tracing::error!(export = id, error = %stopped, "export failed");
                 let failure = match stopped {
                     Stopped::Disk(_) | Stopped::Objects(_) => "the file could not be written",
                     Stopped::Store(_) => "the database could not be read",
@@ -196,7 +196,7 @@ async fn one_turn(
                 fail(app, export, holder, failure).await?;
                 return Err(Trouble::ForGood(stopped.to_string()));
             } else {
-                tracing::warn!(export = id, error = %stopped, "an export stopped; it goes on soon");
+                tracing::warn!(export = id, error = %stopped, "export interrupted; it will resume");
                 give_back(app, id, holder, now.plus_ms(AGAIN_MS)).await?;
             }
         }

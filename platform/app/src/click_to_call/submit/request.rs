@@ -155,7 +155,7 @@ fn form_fields(body: &[u8]) -> Result<Map<String, Value>, AppError> {
             return Err(AppError::new(MALFORMED_JSON).with_detail("the form is not UTF-8"));
         }
         if value.contains('\0') || name.contains('\0') {
-            let detail = "a text holds %00: expected texts without that character";
+            let detail = "form values must not contain %00";
             return Err(AppError::new(BAD_PARAMETER).with_detail(detail));
         }
         fields.entry(name.into_owned()).or_insert_with(|| Value::String(value.trim().to_owned()));

@@ -114,7 +114,7 @@ fn within_its_token(request: &ClickRequest, page: &Page) -> Result<ClickRequest,
     let mut request = request.clone();
     for (field, given) in [("statusUrl", &request.status_url), ("cdrUrl", &request.cdr_url)] {
         if *given != FieldText::Absent {
-            return Err(bad(field, "expected none: a browser token takes the application's"));
+            return Err(bad(field, "not allowed with a browser token: the application's setting is used"));
         }
     }
     if let Some(fixed) = &page.caller {
@@ -123,14 +123,14 @@ fn within_its_token(request: &ClickRequest, page: &Page) -> Result<ClickRequest,
             Number::parse_dialable(given).is_ok_and(|number| number.stored() == *fixed)
         });
         if !same {
-            return Err(bad("caller", "expected none, or the one that the browser token fixes"));
+            return Err(bad("caller", "must be omitted or match the browser token"));
         }
         request.caller = FieldText::Text(fixed.clone());
     }
     if let Some(fixed) = &page.user_data {
         let given = optional("userData", &request.user_data)?;
         if given.is_some_and(|given| given != fixed) {
-            return Err(bad("userData", "expected none, or what the browser token fixes"));
+            return Err(bad("userData", "must be omitted or match the browser token"));
         }
         request.user_data = FieldText::Text(fixed.clone());
     }

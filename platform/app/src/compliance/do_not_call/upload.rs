@@ -108,7 +108,7 @@ async fn read_in_background(
     }
     let reading = background::run(move || read(&file, &added_by, now));
     reading.await.unwrap_or_else(|error| {
-        tracing::error!(%error, "reading a do-not-call list failed");
+        tracing::error!(%error, "failed to read a do-not-call list");
         Err(AppError::new(INTERNAL))
     })
 }

@@ -36,7 +36,7 @@ impl AllowedAddresses {
         let minter = minter.and_then(|minter| directory.credential_named(minter));
         if minter.is_some_and(|minter| !minter.allowed_addresses.cover(&allowed)) {
             let detail =
-                "an API key hands on only addresses that it has: expected ranges within its own";
+                "expected ranges within the current API key's own allowed addresses";
             return Err(AppError::field(ADDRESS_NOT_ALLOWED, FIELD, detail));
         }
         Ok(allowed)

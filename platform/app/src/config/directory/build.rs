@@ -118,7 +118,7 @@ fn read<T: DeserializeOwned>(stored: &StoredDoc) -> Option<T> {
         Err(error) => {
             tracing::error!(
                 kind = %stored.kind, account = %stored.account, key = %stored.key, %error,
-                "a stored resource cannot be read and is left out: apply it again"
+                "skipped an unreadable stored resource: apply it again"
             );
             None
         }
@@ -367,7 +367,7 @@ pub(super) fn opened(stored: &StoredDoc, name: SecretName, keyring: &Keyring) ->
                 .inspect_err(|error| {
                     tracing::error!(
                         kind = %stored.kind, account = %stored.account, key = %stored.key, %error,
-                        "a stored secret cannot be used"
+                        "failed to load a stored secret"
                     );
                 })
                 .ok()

@@ -38,7 +38,7 @@ async fn rows(app: &App) -> Result<(i64, Vec<StoredDoc>, Revisions), StoreError>
     let docs = rows.into_iter().filter_map(|row| {
         let columns = (row.kind.as_str(), row.account_sid, row.key);
         StoredDoc::from_columns(columns, row.doc, row.applied, &row.owner)
-            .inspect_err(|error| tracing::error!(%error, "a stored resource is left out"))
+            .inspect_err(|error| tracing::error!(%error, "skipped a stored resource"))
             .ok()
     });
     Ok((version, docs.collect(), revisions))
@@ -64,7 +64,7 @@ pub(crate) async fn read(app: &App) -> Result<Directory, StoreError> {
 
 fn credential(row: &credentials::Credential) -> Option<(TokenHash, Credential)> {
     let Ok(hash) = <[u8; 32]>::try_from(row.hash.as_slice()) else {
-        tracing::error!(credential = %row.id, "a stored credential's hash has not 32 bytes and is left out");
+        tracing::error!(credential = %row.id, "skipped a stored credential whose hash is not 32 bytes");
         return None;
     };
     let kind = match row.kind {

@@ -89,7 +89,7 @@ impl AgentDoc {
 }
 
 /// What is wrong with an agent whose SIP telephone has no password.
-pub(super) const NO_SIP_PASSWORD: (&str, &str) = ("phone", "sip needs a sip_password");
+pub(super) const NO_SIP_PASSWORD: (&str, &str) = ("phone", "sip requires a sip_password");
 
 impl AgentDoc {
     /// Whether his calls go to a SIP telephone that cannot register.
@@ -108,9 +108,9 @@ impl Document for AgentDoc {
 
     fn problems(&self) -> Vec<(FieldPath, String)> {
         let needs_number = if self.phone == Some(AgentPhone::Pstn) {
-            Some(("phone", "pstn needs a pstn_number"))
+            Some(("phone", "pstn requires a pstn_number"))
         } else if self.reached_off_duty == Some(true) {
-            Some(("reached_off_duty", "it needs a pstn_number"))
+            Some(("reached_off_duty", "requires a pstn_number"))
         } else {
             None
         };

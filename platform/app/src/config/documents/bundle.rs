@@ -120,7 +120,7 @@ impl WireResource {
         })
         .map_err(wrong)?;
         if let Some(field) = self.doc.keys().find(|field| !found.doc.contains_key(*field)) {
-            return Err(wrong(format!("doc.{field}: not a field of a document that travels")));
+            return Err(wrong(format!("doc.{field}: not allowed in a submitted document")));
         }
         let is_sid = |text: &str| text.parse::<Sid>().is_ok();
         let account_fits = match self.kind {
@@ -130,7 +130,7 @@ impl WireResource {
             _ => is_sid(&self.account),
         };
         if !account_fits {
-            return Err(wrong(format!("account: {:?} is not whose it is", self.account)));
+            return Err(wrong(format!("account: {:?} does not own this document", self.account)));
         }
         let key_fits = match self.kind {
             ResourceKind::Media => self
@@ -140,7 +140,7 @@ impl WireResource {
             _ => self.key == found.name,
         };
         if !key_fits {
-            return Err(wrong(format!("key: the document is of {:?}", found.name)));
+            return Err(wrong(format!("key: the document's key is {:?}", found.name)));
         }
         let blob = self.blob.as_deref().map(|text| blob(text, &found.doc)).transpose();
         let blob = blob.map_err(|problem| wrong(format!("blob: {problem}")))?;
@@ -148,7 +148,7 @@ impl WireResource {
         for (name, secret) in self.secrets {
             let secret = Plain::new(secret);
             if secrets.iter().any(|(other, _)| *other == name) {
-                return Err(wrong(format!("{}: given twice", name.as_str())));
+                return Err(wrong(format!("{}: duplicate", name.as_str())));
             }
             if let Some(problem) = unfit_secret(self.kind, name, &secret) {
                 return Err(wrong(format!("{}: {problem}", name.as_str())));
@@ -255,7 +255,7 @@ fn unfit_secret(kind: ResourceKind, name: SecretName, secret: &Plain) -> Option<
         (ResourceKind::Application, SecretName::WebhookSecret) => {
             secret.expose().parse::<WebhookSecret>().err().map(|error| error.to_string())
         }
-        _ => Some(format!("no secret of kind {kind}")),
+        _ => Some(format!("not a secret of {kind}")),
     }
 }
 
@@ -265,7 +265,7 @@ fn blob(text: &str, doc: &Fields) -> Result<Arc<[u8]>, String> {
         return Err(format!("{} bytes: expected at most {MAX_MEDIA_BYTES}", bytes.len()));
     }
     if doc.get("sha256").and_then(Value::as_str) != Some(sha256_hex(&bytes).as_str()) {
-        return Err("the bytes are not those of sha256".to_owned());
+        return Err("the content does not match sha256".to_owned());
     }
     Ok(bytes.into())
 }
@@ -292,18 +292,18 @@ mod tests {
         let cases = [
             ("", "/set", json!("a/b"), "set: "),
             ("account", "/secrets", json!([["token", "x"]]), "token: expected 16 to 256"),
-            ("account", "/secrets", json!([["webhook_secret", "x"]]), "no secret of kind account"),
+            ("account", "/secrets", json!([["webhook_secret", "x"]]), "not a secret of account"),
             ("account", "/key", json!("elsewhere"), "account: "),
-            ("account", "/doc/token", json!("0123456789abcdef"), "doc.token: not a field"),
+            ("account", "/doc/token", json!("0123456789abcdef"), "doc.token: not allowed"),
             ("user", "/secrets", json!([["password", "short"]]), "password: expected 8 to 256"),
             ("user", "/account", json!("no sid"), "account: "),
             ("application", "/secrets", json!([["webhook_secret", "x"]]), "expected whsec_"),
-            ("application", "/key", json!("22"), "key: the document is of \"1111"),
-            ("caller_id", "/doc/number", json!("010-80001009"), "key: the document is of"),
-            ("caller_id", "/doc/trunk", json!("carrier-a"), "doc.trunk: not a field"),
+            ("application", "/key", json!("22"), "key: the document's key is \"1111"),
+            ("caller_id", "/doc/number", json!("010-80001009"), "key: the document's key is"),
+            ("caller_id", "/doc/trunk", json!("carrier-a"), "doc.trunk: not allowed"),
             ("media", "/key", json!("11111111111111111111111111111111/x"), "key: "),
             ("media", "/doc/sha256", json!("00"), "doc.sha256: expected 64"),
-            ("media", "/blob", json!("AAAA"), "blob: the bytes are not those"),
+            ("media", "/blob", json!("AAAA"), "blob: the content does not match"),
             ("trunk", "/doc/register", json!(true), "register: registering needs"),
             ("trunk", "/account", json!("a"), "account: "),
         ];

@@ -45,7 +45,7 @@ impl FromStr for LineNumber {
             Number::parse_dialable(text).map_err(|error| format!("{error}, found {text:?}"))?;
         match number.class() {
             NumberClass::Emergency => {
-                Err(format!("an emergency number is nobody's line, found {text:?}"))
+                Err(format!("an emergency number is not allowed, found {text:?}"))
             }
             _ => Ok(Self(number)),
         }

@@ -68,7 +68,7 @@ impl Document for CallerIdPoolDoc {
         }
         let twice = twice(&self.numbers);
         twice
-            .map(|one| wrong("numbers", format!("{one} stands in the list twice")))
+            .map(|one| wrong("numbers", format!("{one} is listed twice")))
             .into_iter()
             .collect()
     }

@@ -386,7 +386,7 @@ impl Document for FlowDoc {
         problems.extend(flow_paths::problems(self.start.as_str(), &edges));
         if self.application.is_none() && self.voices().next().is_some() {
             let at = FieldPath::root().key("application");
-            problems.push((at, "it is missing: a step plays a voice file".to_owned()));
+            problems.push((at, "is required because a step plays an audio file".to_owned()));
         }
         problems
     }

@@ -28,14 +28,14 @@ pub(super) type Edges<'a> = BTreeMap<&'a str, Vec<(FieldPath, Edge<'a>)>>;
 pub(super) fn problems(start: &str, edges: &Edges<'_>) -> Vec<(FieldPath, String)> {
     let steps = FieldPath::root().key("steps");
     if !edges.contains_key(start) {
-        let problem = format!("there is no step {start:?}");
+        let problem = format!("step {start:?} not found");
         return vec![(FieldPath::root().key("start"), problem)];
     }
     let ways = edges.iter().flat_map(|(step, ways)| ways.iter().map(move |way| (*step, way)));
     let nowhere = ways.filter(|(_, (_, edge))| !edges.contains_key(edge.to()));
     let mut problems: Vec<_> = nowhere
         .map(|(step, (field, edge))| {
-            (steps.key(step).under(field), format!("there is no step {:?}", edge.to()))
+            (steps.key(step).under(field), format!("step {:?} not found", edge.to()))
         })
         .collect();
     let reached = reached(start, edges);
@@ -120,11 +120,11 @@ mod tests {
                 format!("a: {{ {} }}, b: {{ hang_up: {{}} }}", menu("\"1\": b, \"*\": a", "b")),
                 "",
             ),
-            ("no first step", "b: { hang_up: {} }".to_owned(), "start: there is no step \"a\"\n"),
+            ("no first step", "b: { hang_up: {} }".to_owned(), "start: step \"a\" not found\n"),
             (
                 "a way to nowhere",
                 format!("a: {{ {} }}", play("c")),
-                "steps.a.play.next: there is no step \"c\"\n",
+                "steps.a.play.next: step \"c\" not found\n",
             ),
             (
                 "a step that nobody comes to",

@@ -122,7 +122,7 @@ impl Surroundings<'_> {
     /// What is wrong: there is nothing beside a document that was sent.
     pub(super) fn beside(&self, file: &Path) -> Result<PathBuf, String> {
         let folder = self.folder.ok_or(
-            "a document that is sent has no files beside it: apply it with `yunling apply`",
+            "a document sent to the API cannot refer to local files or variables: use `yunling apply`",
         )?;
         Ok(folder.join(file))
     }
@@ -152,7 +152,7 @@ impl Initial<'_> {
             }
             (None, None, Some(name)) => match (around.env)(name) {
                 Some(text) => given(env_field, Plain::new(text)),
-                None => Err((env_field, format!("the environment has no variable {name:?}"))),
+                None => Err((env_field, format!("the environment variable {name:?} is not set"))),
             },
             _ => Err((
                 field.to_owned(),
@@ -164,7 +164,7 @@ impl Initial<'_> {
 
 fn given(field: String, secret: Plain) -> Result<Said, (String, String)> {
     if secret.expose().trim().is_empty() {
-        return Err((field, "expected a secret, found nothing".to_owned()));
+        return Err((field, "the secret is empty".to_owned()));
     }
     Ok(Said::Given(secret))
 }

@@ -207,7 +207,7 @@ impl Taking<'_> {
         for (index, user) in account.users.iter().enumerate() {
             let at = at.key("users").index(index);
             if user.role == Role::Operator {
-                let problem = "an account has no operators: they stand under `operators:`";
+                let problem = "operators do not belong to an account: list them under `operators:`";
                 self.wrong(&at.key("role"), problem);
             }
             self.user(&at, sid, user);
@@ -233,7 +233,7 @@ impl Taking<'_> {
     fn existing(&mut self, at: &FieldPath, kind: ResourceKind, own: &Fields) {
         if let Some(field) = own.keys().find(|field| *field != "sid") {
             let problem = format!(
-                "with `existing: true` the {kind} stays as it is: expected only its sid and what stands below it"
+                "with `existing: true` the {kind} is not changed: expected only its sid and child resources"
             );
             self.wrong(&at.key(field), problem);
         }
@@ -328,14 +328,14 @@ impl Taking<'_> {
     ) -> bool {
         let id: ResourceId = (kind, account.to_owned(), key.to_owned());
         if let Some(first) = self.seen.get(&id) {
-            let problem = format!("{kind} {key} stands in this file already, at {first}");
+            let problem = format!("{kind} {key} is already defined in this file, at {first}");
             self.wrong(&at.key(naming_field), problem);
             return false;
         }
         self.seen.insert(id.clone(), at.clone());
         if doc.iter().any(|(name, value)| name.contains('\0') || holds_nul(value)) {
             // One of the databases has no place for it.
-            self.wrong(at, "a text holds the character NUL: expected texts without it");
+            self.wrong(at, "text must not contain NUL");
         }
         let place = self.outline.error_at(at, "");
         let origin =
@@ -397,7 +397,7 @@ impl Taking<'_> {
                 None
             }
             (None, None) | (Some(_), Some(_)) => {
-                let problem = "expected a file, or the sha256 of one that is there already";
+                let problem = "expected a file, or the sha256 of an uploaded file";
                 self.wrong(&at.key("file"), problem);
                 None
             }

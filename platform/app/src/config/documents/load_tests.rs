@@ -151,8 +151,8 @@ fn what_is_wrong_with_a_trunk_or_a_route_is_told() {
     std::fs::write(folder.path().join("no.pem"), "nothing").unwrap();
     // (fields of a trunk, the field that is at fault, what is said)
     let trunks = [
-        ("register_user: x", "register_user", "needs register: true"),
-        ("register_expires_s: 600", "register_expires_s", "needs register: true"),
+        ("register_user: x", "register_user", "requires register: true"),
+        ("register_expires_s: 600", "register_expires_s", "requires register: true"),
         ("register: true, register_user: a@b", "register_user", "without @"),
         (
             "register: true, username: u, register_expires_s: 59",
@@ -164,7 +164,7 @@ fn what_is_wrong_with_a_trunk_or_a_route_is_told() {
         ("tls: { ca_file: no.pem }", "tls.ca", "expected certificates in PEM"),
         ("tls: { ca_file: nowhere }", "tls.ca_file", "cannot be read"),
         ("tls: { ca_env: TOKEN }", "tls.ca", "expected certificates in PEM"),
-        ("tls: {}", "tls", "transport=tls, or sips:"),
+        ("tls: {}", "tls", "transport=tls or sips:"),
         ("from_domain: \"a b\"", "from_domain", "expected a host name"),
         ("session_timer: { min_s: 30 }", "session_timer", "min_s: expected 90"),
         ("session_timer: on", "session_timer", "expected off or"),
@@ -209,7 +209,7 @@ fn a_recording_that_is_there_already_is_named_by_its_hash() {
     for (application, media, expected) in [
         ("sid: x, existing: true", &*hash, "[x/m]"),
         ("sid: x", &hash, "[x,x/m]"),
-        ("sid: x, existing: true, name: n", &hash, "the application stays as it is"),
+        ("sid: x, existing: true, name: n", &hash, "the application is not changed"),
         ("sid: x", "sha256: abab", "expected 64 hex digits"),
         ("sid: x", "normalise: false", "expected a file, or the sha256"),
     ] {

@@ -80,7 +80,7 @@ fn of<D: Serialize + DeserializeOwned>(fields: &Fields) -> Result<Mapping, Strin
     let doc: D = read(fields).map_err(|error| error.to_string())?;
     match serde_yaml::to_value(&doc).map(without_nulls) {
         Ok(Value::Mapping(fields)) => Ok(fields),
-        Ok(_) => Err("it has no fields".to_owned()),
+        Ok(_) => Err("the document has no fields".to_owned()),
         Err(error) => Err(error.to_string()),
     }
 }

@@ -182,7 +182,7 @@ impl Document for QueueDoc {
         for (field, to) in self.destinations() {
             problems.extend(to.problem(&FieldPath::root().key(field)));
             if to.queue.as_ref() == Some(&self.name) {
-                problems.push(wrong(field, "it leads back to this queue"));
+                problems.push(wrong(field, "must not lead back to this queue"));
             }
         }
         for (needed, is_there, field) in [
@@ -193,7 +193,7 @@ impl Document for QueueDoc {
             (self.voices().next().is_some(), self.application.is_some(), "application"),
         ] {
             if needed && !is_there {
-                problems.push(wrong(field, "it is missing: another field here needs it"));
+                problems.push(wrong(field, "is required by another field"));
             }
         }
         problems

@@ -29,7 +29,7 @@ impl Document for RouteDoc {
         }
         let twice = twice(&self.trunks);
         twice
-            .map(|name| wrong("trunks", format!("{name} stands in the list twice")))
+            .map(|name| wrong("trunks", format!("{name} is listed twice")))
             .into_iter()
             .collect()
     }

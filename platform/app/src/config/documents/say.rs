@@ -40,9 +40,9 @@ pub(super) fn problems(at: &FieldPath, say: &[SayDoc]) -> Vec<(FieldPath, String
     };
     let (index, problem) = match error {
         FillError::BadPlace { index } => {
-            (index, "expected {name} with a name between the braces".to_owned())
+            (index, "expected a variable name between the braces, such as {name}".to_owned())
         }
-        FillError::Missing { index, name } => (index, format!("there is no {name}")),
+        FillError::Missing { index, name } => (index, format!("the variable {name} is not set")),
         FillError::Content { index, error } => (index, error.to_string()),
     };
     vec![(at.index(index).key("content"), problem)]

@@ -72,7 +72,7 @@ impl FromStr for AgentNumber {
         if (2..=12).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit()) {
             Ok(Self(text.to_owned()))
         } else {
-            Err(format!("expected an agent's number of 2 to 12 digits, found {text:?}"))
+            Err(format!("expected an agent number of 2 to 12 digits, found {text:?}"))
         }
     }
 }
@@ -120,7 +120,7 @@ impl FromStr for Email {
         if sound {
             Ok(Self(text))
         } else {
-            Err(format!("expected an e-mail address, found {text:?}"))
+            Err(format!("expected an email address, found {text:?}"))
         }
     }
 }

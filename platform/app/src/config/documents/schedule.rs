@@ -99,14 +99,14 @@ impl Document for ScheduleDoc {
                 problems.push((at.key("to"), NOT_LATER.to_owned()));
             }
             if let Some(day) = open.days.as_deref().and_then(twice) {
-                problems.push((at.key("days"), format!("{day:?} stands in the list twice")));
+                problems.push((at.key("days"), format!("{day:?} is listed twice")));
             }
         }
         let days = FieldPath::root().key("special_days");
         for (index, special) in self.special_days.iter().flatten().enumerate() {
             let at = days.index(index);
             if special.to.as_ref().is_some_and(|to| to.0 < special.from.0) {
-                problems.push((at.key("to"), "expected a date not before from".to_owned()));
+                problems.push((at.key("to"), "expected a date on or after from".to_owned()));
             }
             for (row, hours) in special.hours.iter().flatten().enumerate() {
                 if hours.to.0 <= hours.from.0 {

@@ -91,18 +91,18 @@ impl TrunkDoc {
     /// What does not fit together, as field and problem.
     pub(super) fn inconsistency(&self, has_password: bool) -> Option<(&'static str, &'static str)> {
         match (&self.username, has_password, self.register) {
-            (None, true, _) => Some(("password", "a password needs a username")),
+            (None, true, _) => Some(("password", "a password requires a username")),
             (None, _, Some(true)) if self.register_user.is_none() => {
-                Some(("register", "registering needs a username or a register_user"))
+                Some(("register", "registration requires a username or a register_user"))
             }
             _ if self.register != Some(true) && self.register_user.is_some() => {
-                Some(("register_user", "it needs register: true"))
+                Some(("register_user", "requires register: true"))
             }
             _ if self.register != Some(true) && self.register_expires_s.is_some() => {
-                Some(("register_expires_s", "it needs register: true"))
+                Some(("register_expires_s", "requires register: true"))
             }
             _ if self.tls.is_some() && self.uri.transport != TrunkTransport::Tls => {
-                Some(("tls", "it needs a uri with transport=tls, or sips:"))
+                Some(("tls", "requires a uri with transport=tls or sips:"))
             }
             _ if let Some(problem) = self.tls.as_ref().and_then(TlsDoc::inconsistency) => {
                 Some(("tls", problem))

@@ -82,7 +82,7 @@ impl FromStr for Authorities {
             // A DER certificate is a SEQUENCE (X.690 §8.9).
             match BASE64.decode(digits) {
                 Ok(der) if der.first() == Some(&0x30) => rest = after,
-                _ => return Err(format!("certificate {found} is not the base64 of a certificate")),
+                _ => return Err(format!("certificate {found} is not a valid Base64 certificate")),
             }
         }
         if found == 0 {

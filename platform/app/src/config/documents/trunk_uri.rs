@@ -76,7 +76,7 @@ impl FromStr for TrunkUri {
         let mut parts = rest.split(';');
         let authority = parts.next().unwrap_or_default();
         if authority.contains('@') {
-            return Err(expected("a user (write username and password as fields of their own)"));
+            return Err(expected("a user part (use the username and password fields)"));
         }
         let (host, port) = host_and_port(authority).ok_or_else(|| expected("no host and port"))?;
         let mut transport = None;
@@ -95,7 +95,7 @@ impl FromStr for TrunkUri {
             // transport=tcp in a sips URI means TLS over TCP (RFC 3261 §26.2.2).
             (true, None | Some(TrunkTransport::Tcp | TrunkTransport::Tls)) => TrunkTransport::Tls,
             (true, Some(TrunkTransport::Udp)) => {
-                return Err(expected("sips: with transport=udp (there is no TLS over UDP)"));
+                return Err(expected("sips: with transport=udp (TLS does not run over UDP)"));
             }
         };
         Ok(Self { host, port, transport })
@@ -203,7 +203,7 @@ mod tests {
             ("sip:[nonsense]:5060", "no host"),
             ("sip:user@x", "a user"),
             ("sip:x;transport=sctp", "transport \"sctp\""),
-            ("sips:x;transport=udp", "no TLS over UDP"),
+            ("sips:x;transport=udp", "TLS does not run over UDP"),
             ("sip:x;lr", "unknown parameter"),
             ("sip:a b", "no host"),
         ];

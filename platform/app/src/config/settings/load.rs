@@ -85,7 +85,7 @@ impl Settings {
             return Some((field("sip", "listen"), problem.to_owned()));
         }
         if self.sip.dns.as_ref().is_some_and(Vec::is_empty) {
-            let problem = "expected at least one name server, or the key left out";
+            let problem = "expected at least one name server, or omit the key";
             return Some((field("sip", "dns"), problem.to_owned()));
         }
         if let Some(problem) = self.telemetry.impossible() {

@@ -81,7 +81,7 @@ impl Mail {
         }
         if let Some(name) = &self.server_env {
             let text = env(name).ok_or_else(|| {
-                format!("mail.server_env: the environment has no variable {name:?}")
+                format!("mail.server_env: the environment variable {name:?} is not set")
             })?;
             return address(&text).map_err(|problem| format!("mail.server_env: {problem}"));
         }
@@ -104,7 +104,7 @@ impl Mail {
             return Some(("server", expected.to_owned()));
         }
         if self.plaintext && self.ca_file.is_some() {
-            let problem = "expected no ca_file with plaintext: true, which turns TLS off";
+            let problem = "ca_file is not allowed with plaintext: true, which turns TLS off";
             return Some(("ca_file", problem.to_owned()));
         }
         match address(self.server.as_ref()?.expose()) {

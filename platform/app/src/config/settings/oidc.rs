@@ -68,7 +68,7 @@ impl OidcProvider {
         }
         if let Some(name) = &self.client_secret_env {
             return env(name).map(|text| Some(Plain::new(text))).ok_or_else(|| {
-                format!("oidc.client_secret_env: the environment has no variable {name:?}")
+                format!("oidc.client_secret_env: the environment variable {name:?} is not set")
             });
         }
         Ok(self.client_secret.clone())

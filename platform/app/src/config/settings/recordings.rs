@@ -168,7 +168,7 @@ impl ObjectStore {
     pub fn token(&self, env: &dyn Fn(&str) -> Option<String>) -> Result<Option<Plain>, String> {
         let Some(name) = &self.session_token_env else { return Ok(self.session_token.clone()) };
         env(name).map(|token| Some(Plain::new(token))).ok_or_else(|| {
-            format!("recordings.s3.session_token_env: the environment has no variable {name:?}")
+            format!("recordings.s3.session_token_env: the environment variable {name:?} is not set")
         })
     }
 
@@ -188,7 +188,7 @@ impl ObjectStore {
         }
         let name = self.secret_key_env.as_deref().unwrap_or_default();
         env(name).map(Plain::new).ok_or_else(|| {
-            format!("recordings.s3.secret_key_env: the environment has no variable {name:?}")
+            format!("recordings.s3.secret_key_env: the environment variable {name:?} is not set")
         })
     }
 }

@@ -209,7 +209,7 @@ impl Scan {
                 let first = self.outline.children.get(&(parent.node, Step::Key(key.clone())));
                 if first.is_some() && nodes[node].depth == 0 {
                     let key: String = key.chars().take(64).collect();
-                    return Err(format!("duplicate key {key:?}: a map may have each key once"));
+                    return Err(format!("duplicate key {key:?}: keys in a map must be unique"));
                 }
                 parent.key = Some(node);
                 return Ok(());

@@ -42,10 +42,10 @@ impl Entry {
     /// Nothing more is told: the conversation is over, or for this reason the reader may not go on.
     pub(super) fn end(at: Micros, stopped: Option<Stopped>) -> Self {
         let (zh, en) = match stopped {
-            None => ("会话已结束", "the conversation is over"),
-            Some(Stopped::TokenExpired) => ("令牌已过期", "the token has run out"),
+            None => ("会话已结束", "conversation ended"),
+            Some(Stopped::TokenExpired) => ("令牌已过期", "the token expired"),
             Some(Stopped::CredentialRevoked) => {
-                ("凭证已失效", "the credential is not valid any more")
+                ("凭证已失效", "the credential is no longer valid")
             }
         };
         Self {
@@ -90,7 +90,7 @@ impl Entry {
             leg: Some(leg.seq),
             title: Words::new(
                 format!("媒体质量：丢包 {lost} %，抖动 {jitter} 毫秒"),
-                format!("media: {lost} % lost, {jitter} ms of jitter"),
+                format!("media quality: {lost}% packet loss, {jitter} ms jitter"),
             ),
             detail: json!({
                 "packets": quality.packets,
@@ -122,8 +122,8 @@ impl Entry {
                 format!("callback {event} delivered ({said}, {latency} ms)"),
             ),
             false => Words::new(
-                format!("回调 {event} 第 {} 次投递失败：{said}", n + 1),
-                format!("callback {event}, try {} failed: {said}", n + 1),
+                format!("回调 {event} 第 {} 次推送失败：{}", n + 1, Words::of_message(&said).zh),
+                format!("callback {event}, attempt {} failed: {said}", n + 1),
             ),
         };
         Self {

@@ -45,6 +45,6 @@ pub(super) async fn find(
 }
 
 pub(super) fn unknown(id: &str) -> AppError {
-    let detail = format!("the account has no conversation, call or request {id}");
+    let detail = format!("conversation, call or request {id} not found");
     AppError::new(NOT_FOUND).with_detail(detail)
 }

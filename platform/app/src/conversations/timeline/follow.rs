@@ -83,7 +83,7 @@ impl Following {
                     Ok(false) if Instant::now() < until => sleep(LOOK).await,
                     Ok(_) => self.stage = Stage::End,
                     Err(error) => {
-                        tracing::warn!(%error, "what became of a conversation is not told");
+                        tracing::warn!(%error, "failed to send a conversation's outcome");
                         self.stage = Stage::End;
                     }
                 },

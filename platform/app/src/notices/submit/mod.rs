@@ -155,7 +155,7 @@ pub(crate) fn application<'a>(
             _ => AppError::field(
                 UNKNOWN_APPLICATION,
                 "appid",
-                "expected the application's appid, a text",
+                "expected the application's appid as a string",
             ),
         });
     };

@@ -48,7 +48,7 @@ pub(super) fn compute(
                     at: resource.origin.to_string(),
                     field: None,
                     problem: format!(
-                        "{} {} stands in two files, first at {}",
+                        "{} {} is defined in two files, first at {}",
                         resource.kind, resource.key, first.origin
                     ),
                 });
@@ -130,7 +130,7 @@ fn step(
     {
         step.action = Action::Conflict;
         step.notes
-            .push(format!("managed by {other}: remove it there first, or --force to take it over"));
+            .push(format!("managed by {other}: remove it there first, or use --force to take it over"));
         return step;
     }
     let (none, no_applied) = (Fields::new(), Applied::default());
@@ -238,7 +238,7 @@ fn merge_secrets(
             Verdict::Keep => None,
             Verdict::KeepAndSay => {
                 step.notes.push(format!(
-                    "{}: the one given here differs from the stored one, which stays: it is an initial value only, rotate it instead",
+                    "{}: differs from the stored secret, which is kept: this is an initial value only, so rotate the secret instead",
                     name.as_str()
                 ));
                 None
@@ -272,7 +272,7 @@ fn no_set(file: &DocumentFile) -> Problem {
         at: file.set.clone(),
         field: None,
         problem: format!(
-            "expected `set: NAME` in the file: prune deletes what a set applied earlier, and without it every file called {0} is one set (`set: {0}` keeps the one that it has)",
+            "expected `set: NAME` in the file: prune deletes what a set applied earlier, and all files named {0} share one set by default (`set: {0}` keeps the current set)",
             file.set
         ),
     }
@@ -303,7 +303,7 @@ fn prune<'a>(
                 return deletion(set, row);
             }
             let note =
-                "changed at the console since it was applied; --force deletes it all the same"
+                "changed in the console since it was applied: use --force to delete it anyway"
                     .to_owned();
             Step { action: Action::Conflict, notes: vec![note], write: None, ..deletion(set, row) }
         })

@@ -239,7 +239,7 @@ fn what_refers_to_nothing_is_a_problem_with_its_place() {
 fn one_resource_in_two_files_is_a_problem() {
     let other = DocumentFile { set: "other".into(), ..file(TRUNK) };
     let plan = plan_of(&[], &[file(TRUNK), other], NO_FORCE);
-    assert!(plan.problems[0].problem.contains("stands in two files"));
+    assert!(plan.problems[0].problem.contains("is defined in two files"));
 }
 
 #[test]

@@ -44,7 +44,7 @@ pub(crate) fn warn_of_inconsistencies(stored: &[StoredDoc]) {
     let rules = Rules::of(&references::after(stored, &[]));
     for StoredDoc { kind, account, key, .. } in stored {
         if let Some((_, problem)) = rules.check((*kind, account, key)) {
-            tracing::warn!(%kind, account, key, problem, "a stored resource needs correcting");
+            tracing::warn!(%kind, account, key, problem, "a stored resource is invalid: correct it");
         }
     }
 }

@@ -32,12 +32,12 @@ pub enum ApplyError {
     Problems(Box<Plan>),
     /// A token of a document is, or was, another account's.
     #[error(
-        "nothing was applied: the token of an account is in use already, or was revoked: choose another"
+        "nothing was applied: an account token is already in use or was revoked: choose another"
     )]
     TokenUsed,
     /// The configuration is being changed by somebody else all the time.
     #[error(
-        "nothing was applied: the configuration was changed by somebody else in between, {MOST_TRIES} times"
+        "nothing was applied: the configuration changed concurrently {MOST_TRIES} times"
     )]
     Moving,
     /// The database.
@@ -146,7 +146,7 @@ async fn encode_media(app: &App, plan: &mut Plan) -> Result<(), StoreError> {
                 let imported = media::import(app, bytes, doc.level()).await;
                 imported.map_err(|error| error.to_string())
             }
-            None => Err("its bytes are needed: they are not in the database yet".to_owned()),
+            None => Err("the file's content is required because it has not been uploaded yet".to_owned()),
         };
         match outcome {
             Ok((blob, report)) => {

@@ -166,9 +166,9 @@ async fn every_format_of_recordings_comes_by_documents_and_keeps_what_the_api_ch
     // What is wrong with a file stands at its field.
     std::fs::write(world.folder.path().join("short.mp3"), &mp3[..5000]).unwrap();
     let error = world.apply(&document("file: short.mp3")).await.unwrap_err();
-    let ApplyError::Problems(plan) = error else { panic!("the file is cut short") };
+    let ApplyError::Problems(plan) = error else { panic!("the file is truncated") };
     assert!(plan.problems[0].at.ends_with("media[0].file"), "{plan}");
-    assert!(plan.problems[0].problem.contains("cut short"), "{plan}");
+    assert!(plan.problems[0].problem.contains("truncated"), "{plan}");
 
     // Changed by the API, it stays so for as long as the file does not change.
     let caller = Operator::proven("test").in_account(AccountId::new("a"));
@@ -237,7 +237,7 @@ async fn an_existing_account_gets_more_from_another_file() {
     assert!(world.apply(TENANT).await.unwrap().plan.is_empty(), "the first file is not touched");
     let nowhere = more("").replace(ACCOUNT, "nowhere");
     let error = world.apply(&nowhere).await.unwrap_err().to_string();
-    assert!(error.contains("there is no account \"nowhere\""), "{error}");
+    assert!(error.contains("account \"nowhere\" not found"), "{error}");
     let file = crate::config::documents::read(
         "more.yaml",
         &more("name: x, "),

@@ -28,7 +28,7 @@ impl fmt::Display for Plan {
             self.count(Action::Unchanged)
         )?;
         if !self.problems.is_empty() {
-            write!(f, "; {} in the way: nothing can be applied", self.problems.len())?;
+            write!(f, "; {} to fix before anything can be applied", self.problems.len())?;
         }
         writeln!(f)
     }
@@ -75,12 +75,12 @@ impl fmt::Display for Step {
                 .unwrap_or_default();
             match secret.effect {
                 SecretEffect::Set => writeln!(f, "      {name}: set{mark}")?,
-                SecretEffect::Mint => writeln!(f, "      {name}: minted, shown once")?,
+                SecretEffect::Mint => writeln!(f, "      {name}: generated, shown once")?,
                 SecretEffect::Remove => writeln!(f, "      {name}: removed")?,
                 SecretEffect::Conflict => {
                     writeln!(
                         f,
-                        "    ! {name}: changed on both sides; the stored one stays (--force takes the file's)"
+                        "    ! {name}: changed on both sides; the stored value is kept (--force uses the file's)"
                     )?;
                 }
             }
@@ -96,9 +96,9 @@ impl fmt::Display for Step {
                 side(&conflict.stored),
                 side(&conflict.file),
                 if conflict.taken {
-                    "the file's is taken"
+                    "the file's value is used"
                 } else {
-                    "the stored one stays (--force takes the file's)"
+                    "the stored value is kept (--force uses the file's)"
                 }
             )?;
         }

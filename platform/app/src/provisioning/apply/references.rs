@@ -83,7 +83,7 @@ fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec
             if parent == *key || above.is_some_and(|above| above.contains_key("parent")) {
                 let at = place(id);
                 let problem = format!(
-                    "parent: {parent:?} is a sub-account itself: there is one level of them"
+                    "parent: {parent:?} is a sub-account, and sub-accounts cannot be nested"
                 );
                 problems.push(Problem { at, field: None, problem });
             }
@@ -95,10 +95,10 @@ fn dangling(stored: &[StoredDoc], files: &[DocumentFile], steps: &[Step]) -> Vec
 pub(super) fn missing(kind: ResourceKind, name: &str) -> String {
     match kind {
         ResourceKind::Trunk => {
-            format!("there is no trunk named {name:?}: add it, or correct the name")
+            format!("trunk {name:?} not found: add it, or correct the name")
         }
-        ResourceKind::Account => format!("there is no account {name:?}"),
-        ResourceKind::Media => format!("the media library has no {name:?}"),
-        _ => format!("the account has no {kind} {name:?}"),
+        ResourceKind::Account => format!("account {name:?} not found"),
+        ResourceKind::Media => format!("audio file {name:?} not found in the media library"),
+        _ => format!("{kind} {name:?} not found in this account"),
     }
 }

@@ -32,11 +32,11 @@ pub async fn delete(
         rights::may_take_away(editor, kind)?;
         if let Ok(Owner::Set(set)) = row.owner.parse() {
             return Err(AppError::new(CONFLICT).with_detail(format!(
-                "the file set {set} manages this {kind} and would bring it back: take it out of the file and apply that with --prune, or detach it first"
+                "this {kind} is managed by the file set {set}: remove it from the file and apply with --prune, or detach it first"
             )));
         }
         if let Some(by) = plan.in_use_by() {
-            let detail = format!("the {by} refers to it");
+            let detail = format!("in use by {by}");
             return Err(AppError::new(RESOURCE_IN_USE).with_detail(detail));
         }
         if apply::carry_out(app, plan, &editor.who, None).await?.is_some() {

@@ -65,7 +65,7 @@ pub(super) fn may_change(
         return Err(AppError::field(OPERATORS_SETTING, PARENT, detail));
     }
     if step.changes.iter().any(lifts_suspension) {
-        let detail = "the account is suspended, and the platform's operator alone lifts that: leave it as it is";
+        let detail = "the account is suspended, and only the platform operator can reactivate it";
         return Err(AppError::field(OPERATORS_SETTING, STATUS, detail));
     }
     let limits_change = step.changes.iter().any(|change| change.field.starts_with("limits"));
@@ -86,7 +86,7 @@ pub(super) fn may_change(
         if let Some(most) = most
             && given.is_some_and(|given| given > u64::from(most))
         {
-            let detail = format!("expected at most {most}, which your own account has");
+            let detail = format!("expected at most {most}, the parent account's limit");
             return Err(AppError::field(OPERATORS_SETTING, format!("limits.{name}"), detail));
         }
     }

@@ -202,10 +202,10 @@ impl Reader {
     fn not_found(&self, kind: ResourceKind, key: &str) -> AppError {
         let detail = match self.area {
             Area::SubAccounts => format!(
-                "there is no account {key:?} below yours; a sid that was ever used is not given again"
+                "sub-account {key:?} not found; a sid cannot be reused"
             ),
             Area::Platform | Area::Account | Area::Users | Area::Media => {
-                format!("there is no {kind} {key:?}")
+                format!("{kind} {key:?} not found")
             }
         };
         AppError::new(NOT_FOUND).with_detail(detail)
@@ -214,5 +214,5 @@ impl Reader {
 
 fn moving() -> AppError {
     AppError::new(CONFLICT)
-        .with_detail("the configuration is being changed by others all the time: try again")
+        .with_detail("the configuration is being changed by other requests: try again")
 }

@@ -58,7 +58,7 @@ pub(super) async fn put_answering(
             }
             let lines = plan.problems.iter().map(|problem| problem.problem.as_str());
             let detail = lines.collect::<Vec<_>>().join("\n");
-            tracing::debug!(at = %first.at, "a document refers to what is not there");
+            tracing::debug!(at = %first.at, "a document refers to a missing resource");
             return Err(AppError::new(UNKNOWN_REFERENCE).with_detail(detail));
         }
         let is_new = plan.count(Action::Create) > 0;
@@ -144,7 +144,7 @@ fn keeps_what_is_there(sent: &Resource, stored: Option<&ResourceView>) -> Result
     let has = |name: SecretName| stored.is_some_and(|stored| stored.secrets.contains_key(&name));
     match sent.kept.iter().find(|name| is_merged && !has(**name)) {
         Some(name) => {
-            let detail = "there is no stored one to keep: give another, or leave it out";
+            let detail = "there is no stored secret to keep: provide one, or omit the field";
             Err(AppError::field(BAD_PARAMETER, name.as_str(), detail))
         }
         None => Ok(()),

@@ -31,6 +31,6 @@ pub(super) async fn find(app: &App, sent: &mut Resource) -> Result<Option<Place>
 }
 
 fn unknown() -> AppError {
-    let detail = "the account has no file with this hash: upload it by PUT /api/v1/applications/{appid}/media/{mediaName}, or apply it with `yunling apply`";
+    let detail = "no audio file has this hash: upload it to the media library, or use `yunling apply`";
     AppError::field(BAD_PARAMETER, "sha256", detail)
 }

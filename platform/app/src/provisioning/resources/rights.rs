@@ -54,7 +54,7 @@ pub(super) fn may_change(
     for change in &step.changes {
         let top = change.field.split('.').next().unwrap_or_default();
         if operators_fields(step.kind).contains(&top) {
-            let detail = format!("{top} is set by the platform's operator: leave it as it is");
+            let detail = format!("only the platform operator can change {top}");
             return Err(AppError::field(OPERATORS_SETTING, &change.field, detail));
         }
         if step.kind == ResourceKind::Application && top == "destinations" {
@@ -74,7 +74,7 @@ pub(super) fn may_take_away(editor: &Editor, kind: ResourceKind) -> Result<(), A
 
 fn lent() -> AppError {
     AppError::new(OPERATORS_SETTING)
-        .with_detail("numbers are given and taken back by the platform's operator")
+        .with_detail("only the platform operator can assign or remove numbers")
 }
 
 /// Anybody may close a class of numbers, and open again those that are open to everybody. Others cost
@@ -93,7 +93,7 @@ fn may_open(change: &FieldChange, stored: Option<&ResourceView>) -> Result<(), A
         Some(class) => Err(AppError::field(
             OPERATORS_SETTING,
             "destinations",
-            format!("calls to {class} are opened by the platform's operator"),
+            format!("only the platform operator can enable calls to {class}"),
         )),
         None => Ok(()),
     }

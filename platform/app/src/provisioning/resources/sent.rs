@@ -62,7 +62,7 @@ impl Sent {
         }
         if (resource.kind, resource.key.as_str()) != (kind, key) {
             return Err(AppError::new(BAD_PARAMETER).with_detail(format!(
-                "expected the {kind} {key:?} that the path names, found the {} {:?}",
+                "expected the {kind} {key:?} named in the path, found the {} {:?}",
                 resource.kind, resource.key
             )));
         }

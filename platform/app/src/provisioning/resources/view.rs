@@ -50,7 +50,7 @@ impl ResourceView {
 pub(crate) fn stored(row: Resource) -> Result<StoredDoc, AppError> {
     let columns = (row.kind.as_str(), row.account_sid, row.key);
     StoredDoc::from_columns(columns, row.doc, row.applied, &row.owner).map_err(|error| {
-        tracing::error!(%error, "a stored resource cannot be shown or changed");
+        tracing::error!(%error, "failed to read or update a stored resource");
         AppError::new(INTERNAL)
     })
 }

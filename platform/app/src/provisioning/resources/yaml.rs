@@ -15,7 +15,7 @@ impl ResourceView {
     /// `INTERNAL`: this release cannot read the document; the log says why.
     pub fn to_yaml(&self) -> Result<String, AppError> {
         let failed = |error: String| {
-            tracing::error!(kind = %self.kind, key = %self.key, error, "a stored resource cannot be shown");
+            tracing::error!(kind = %self.kind, key = %self.key, error, "failed to read a stored resource");
             AppError::new(INTERNAL)
         };
         let mut document = in_order(self.kind, &self.document).map_err(failed)?;

@@ -98,7 +98,7 @@ fn replayed<T: DeserializeOwned>(known: Known) -> Result<Option<T>, AppError> {
         Known::Answered { response, .. } => match serde_json::from_str(&response) {
             Ok(answer) => Ok(Some(answer)),
             Err(error) => {
-                tracing::error!(%error, "a stored answer cannot be read");
+                tracing::error!(%error, "invalid stored idempotent response");
                 Err(AppError::new(INTERNAL))
             }
         },

@@ -130,12 +130,12 @@ impl Repeatable {
 
     fn unsealed<T: DeserializeOwned>(&self, sealed: &Sealed) -> Result<Once<T>, AppError> {
         let text = self.app.keyring().unseal(&self.place(), sealed).map_err(|error| {
-            tracing::error!(%error, "a stored answer cannot be opened");
+            tracing::error!(%error, "failed to decrypt a stored idempotent response");
             AppError::new(INTERNAL)
         })?;
         let outcome = serde_json::from_str(text.expose()).map_err(|_| {
             // The error's own words may quote a secret.
-            tracing::error!(route = self.route, "a stored answer cannot be read");
+            tracing::error!(route = self.route, "invalid stored idempotent response");
             AppError::new(INTERNAL)
         })?;
         Ok(Once { outcome, replayed: true })

@@ -44,7 +44,7 @@ impl<W: Write> Writer<W> {
             .append_data(&mut header, name, &mut content)
             .map_err(BackupError::io("cannot archive", file))?;
         if content.bytes != bytes {
-            let shrunk = io::Error::other("it became shorter while it was read");
+            let shrunk = io::Error::other("the file was truncated while it was being read");
             return Err(BackupError::io("cannot archive", file)(shrunk));
         }
         let sha256 = content.finish();
@@ -107,11 +107,11 @@ fn read(file: &Path, into: Option<&Path>) -> Result<Manifest, BackupError> {
     for entry in archive.entries().map_err(broken)? {
         let mut entry = entry.map_err(broken)?;
         if manifest.is_some() {
-            return Err(BackupError::Damaged("there is more behind the manifest".to_owned()));
+            return Err(BackupError::Damaged("unexpected data after the manifest".to_owned()));
         }
         let name = safe_name(&entry.path().map_err(broken)?)?;
         if entry.header().entry_type() != EntryType::Regular {
-            return Err(BackupError::Damaged(format!("{name} is no file")));
+            return Err(BackupError::Damaged(format!("{name} is not a file")));
         }
         if name == Manifest::NAME {
             let mut text = Vec::new();
@@ -128,7 +128,7 @@ fn read(file: &Path, into: Option<&Path>) -> Result<Manifest, BackupError> {
         found.push(Entry { path: name, bytes, sha256: content.finish() });
     }
     let manifest = manifest.ok_or_else(|| {
-        BackupError::Damaged(format!("it has no {}: it was cut short", Manifest::NAME))
+        BackupError::Damaged(format!("{} is missing: the archive is truncated", Manifest::NAME))
     })?;
     compare(&found, &manifest)?;
     Ok(manifest)
@@ -152,21 +152,21 @@ fn compare(found: &[Entry], manifest: &Manifest) -> Result<(), BackupError> {
     for (found, listed) in found.iter().zip(&manifest.entries) {
         if found != listed {
             return Err(BackupError::Damaged(format!(
-                "{} is not as it was written: {} bytes, SHA-256 {}; the manifest says {}, {} bytes, {}",
+                "{} does not match the manifest: found {} bytes, SHA-256 {}; expected {}, {} bytes, {}",
                 found.path, found.bytes, found.sha256, listed.path, listed.bytes, listed.sha256
             )));
         }
     }
     if found.len() != manifest.entries.len() {
         return Err(BackupError::Damaged(format!(
-            "it has {} files, and the manifest lists {}",
+            "the archive has {} files, but the manifest lists {}",
             found.len(),
             manifest.entries.len()
         )));
     }
     let names: HashSet<&str> = found.iter().map(|entry| entry.path.as_str()).collect();
     if names.len() != found.len() {
-        return Err(BackupError::Damaged("a name is in it twice".to_owned()));
+        return Err(BackupError::Damaged("duplicate file name".to_owned()));
     }
     Ok(())
 }
@@ -176,7 +176,7 @@ fn safe_name(path: &Path) -> Result<String, BackupError> {
     let is_plain = path.components().all(|part| matches!(part, Component::Normal(_)));
     match path.to_str() {
         Some(name) if is_plain && !name.is_empty() => Ok(name.to_owned()),
-        _ => Err(BackupError::Damaged(format!("the name {path:?} leads elsewhere"))),
+        _ => Err(BackupError::Damaged(format!("the path {path:?} leaves the target folder"))),
     }
 }
 

@@ -22,7 +22,7 @@ pub enum BackupError {
     #[error("the archive is damaged: {0}; nothing was replaced")]
     Damaged(String),
     /// A newer release wrote the archive.
-    #[error("the archive has the format {found}, and this release reads {known}: use a newer one")]
+    #[error("the archive has format {found}, but this release reads {known}: use a newer release")]
     Format {
         /// The archive's.
         found: u32,
@@ -38,15 +38,14 @@ pub enum BackupError {
         configured: &'static str,
     },
     /// There is something already.
-    #[error("{0} is there already: {1}")]
+    #[error("{0} already exists: {1}")]
     Exists(String, &'static str),
     /// A node uses the data.
-    #[error("a node runs on this data ({lock} is locked): stop it first", lock = .0.display())]
+    #[error("a node is running on this data ({lock} is locked): stop it first", lock = .0.display())]
     Running(PathBuf),
     /// Nodes use the database, perhaps of another machine.
     #[error(
-        "nodes run on this database ({}): stop them first; one that was killed counts for half a \
-         minute",
+        "nodes are running on this database ({}): stop them first; a killed node counts as running for 30 seconds",
         .0.join(", ")
     )]
     NodesRun(Vec<String>),

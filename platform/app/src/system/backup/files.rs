@@ -48,12 +48,12 @@ pub(super) fn of_data_dir(
                 unvisited.push(relative);
             } else if kind.is_file() {
                 let Some(name) = relative.to_str() else {
-                    let no_text = std::io::Error::other("its name is no UTF-8");
+                    let no_text = std::io::Error::other("the file name is not UTF-8");
                     return Err(BackupError::io("cannot archive", &path)(no_text));
                 };
                 found.push(Found { name: format!("data/{name}"), path });
             } else {
-                tracing::warn!(path = %path.display(), "neither file nor folder: left out of the backup");
+                tracing::warn!(path = %path.display(), "skipped a backup entry that is not a file or folder");
             }
         }
     }

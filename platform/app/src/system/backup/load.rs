@@ -63,7 +63,7 @@ impl Load {
         let Some(held) = held else {
             drop(input);
             psql.wait().await?;
-            let said = "ended before the dump was loaded".to_owned();
+            let said = "exited before the dump was loaded".to_owned();
             return Err(BackupError::Tool { program: "psql", said });
         };
         Ok(Self { psql, input, held })

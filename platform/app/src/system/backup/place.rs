@@ -26,11 +26,11 @@ impl Mover {
     pub(super) fn put(&mut self, from: &Path, to: &Path) -> Result<(), BackupError> {
         self.set_aside(to)?;
         if let Some(folder) = to.parent() {
-            fs::create_dir_all(folder).map_err(BackupError::io("cannot make", folder))?;
+            fs::create_dir_all(folder).map_err(BackupError::io("cannot create", folder))?;
         }
         match fs::rename(from, to) {
             Err(error) if error.kind() == io::ErrorKind::CrossesDevices => across(from, to),
-            other => other.map_err(BackupError::io("cannot put into place", to)),
+            other => other.map_err(BackupError::io("cannot move into place", to)),
         }?;
         self.moved.push((from.to_owned(), to.to_owned()));
         Ok(())
@@ -43,9 +43,9 @@ impl Mover {
         }
         let parent = path.parent().unwrap_or(Path::new("."));
         let folder = parent.join(format!("{BEFORE_RESTORE}{}", self.stamp));
-        fs::create_dir_all(&folder).map_err(BackupError::io("cannot make", &folder))?;
+        fs::create_dir_all(&folder).map_err(BackupError::io("cannot create", &folder))?;
         let to = folder.join(path.file_name().unwrap_or_default());
-        fs::rename(path, &to).map_err(BackupError::io("cannot set aside", path))?;
+        fs::rename(path, &to).map_err(BackupError::io("cannot move aside", path))?;
         self.moved.push((path.to_owned(), to));
         if !self.aside.contains(&folder) {
             self.aside.push(folder);
@@ -83,5 +83,5 @@ fn across(from: &Path, to: &Path) -> Result<(), BackupError> {
     if copied.is_err() {
         let _ = fs::remove_file(&draft);
     }
-    copied.map_err(BackupError::io("cannot put into place", to))
+    copied.map_err(BackupError::io("cannot move into place", to))
 }

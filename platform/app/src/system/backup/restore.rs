@@ -62,7 +62,7 @@ pub async fn restore(
     let url = &settings.database.url;
     let target = backup::sqlite_file(url)?;
     refuse_running(settings, target.as_deref())?;
-    progress("unpacking and checking");
+    progress("unpacking and verifying");
     let (stage, manifest) = {
         let (data_dir, from) = (settings.data_dir.clone(), wanted.from.clone());
         let now = wanted.now;
@@ -72,7 +72,7 @@ pub async fn restore(
             Ok::<_, BackupError>((stage, manifest))
         });
         unpacked.await.map_err(|panic| {
-            BackupError::Damaged(format!("the task that reads it ended badly: {panic}"))
+            BackupError::Damaged(format!("the archive reader panicked: {panic}"))
         })??
     };
     SchemaState::of_history(manifest.schema.clone())?;
@@ -92,7 +92,7 @@ pub async fn restore(
         refuse_existing_database(url, target.as_deref(), wanted.now).await?;
     }
     let copy = stage.path().join(configured.entry());
-    let damaged = |_| BackupError::Damaged(format!("its node is {:?}", manifest.node));
+    let damaged = |_| BackupError::Damaged(format!("invalid node number {:?}", manifest.node));
     let node: NodeNumber = manifest.node.parse().map_err(damaged)?;
     let hold = (wanted.queued == Queued::Hold).then_some((node, Micros(manifest.taken_at)));
     let (held, load) = match &target {
@@ -112,7 +112,7 @@ pub async fn restore(
             (load.held, Some(load))
         }
     };
-    progress("putting it into place");
+    progress("moving files into place");
     let mut mover = Mover::new(wanted.now.0);
     for (from, to) in &files.moves {
         mover.put(from, to)?;
@@ -166,7 +166,7 @@ fn refuse_running(settings: &Settings, database: Option<&Path>) -> Result<(), Ba
     Ok(())
 }
 
-const EMPTY: &str = "restore into an empty place, or add --force (what is there is kept aside)";
+const EMPTY: &str = "restore into an empty folder, or add --force (existing data is moved aside)";
 
 async fn refuse_existing_database(
     url: &str,
@@ -181,7 +181,7 @@ async fn refuse_existing_database(
         None if !restore_target::look(url, now).await?.has_tables => Ok(()),
         None => Err(BackupError::Exists(
             "a database with tables".to_owned(),
-            "restore into an empty one, or add --force (Yunling's tables are replaced)",
+            "restore into an empty database, or add --force (Yunling's tables are replaced)",
         )),
     }
 }
@@ -226,7 +226,7 @@ struct Stage(PathBuf);
 
 impl Stage {
     fn make(data_dir: &Path, now: Micros) -> Result<Self, BackupError> {
-        fs::create_dir_all(data_dir).map_err(BackupError::io("cannot make", data_dir))?;
+        fs::create_dir_all(data_dir).map_err(BackupError::io("cannot create", data_dir))?;
         let entries = fs::read_dir(data_dir).map_err(BackupError::io("cannot read", data_dir))?;
         for entry in entries.flatten() {
             if entry.file_name().to_string_lossy().starts_with(RESTORING) {
@@ -234,7 +234,7 @@ impl Stage {
             }
         }
         let folder = data_dir.join(format!("{RESTORING}{}", now.0));
-        fs::create_dir(&folder).map_err(BackupError::io("cannot make", &folder))?;
+        fs::create_dir(&folder).map_err(BackupError::io("cannot create", &folder))?;
         Ok(Self(folder))
     }
 

@@ -76,8 +76,7 @@ pub(super) fn not_started(
     by_hand: &str,
 ) -> BackupError {
     let said = format!(
-        "cannot be started ({error}): install PostgreSQL's client programs of the server's \
-         version (Debian: postgresql-client), or do it by hand: `{by_hand}"
+        "cannot be started ({error}): install the PostgreSQL client programs for the server's version (Debian: postgresql-client), or run manually: `{by_hand}"
     );
     BackupError::Tool { program, said }
 }

@@ -56,7 +56,7 @@ pub async fn take(
         && file.exists()
     {
         let what = file.display().to_string();
-        return Err(BackupError::Exists(what, "name another file, or remove it"));
+        return Err(BackupError::Exists(what, "choose another file name, or remove the file"));
     }
     let scratch = Scratch::make(settings, &wanted)?;
     let copy = scratch.path().join("database");
@@ -77,7 +77,7 @@ pub async fn take(
         write(source, &wanted, manifest, &progress)
     });
     written.await.map_err(|panic| {
-        BackupError::Damaged(format!("the task that writes it ended badly: {panic}"))
+        BackupError::Damaged(format!("the archive writer panicked: {panic}"))
     })?
 }
 
@@ -109,10 +109,10 @@ fn write(
             let (into, manifest) = fill(into, &path, &source, wanted.secrets, manifest, progress)?;
             into.sync_all().map_err(BackupError::io("cannot write", &path))?;
             drop(into);
-            progress("reading it again");
+            progress("verifying the archive");
             let found = archive::verify(&path)?;
             if found != manifest {
-                return Err(BackupError::Damaged("it is not read as it was written".to_owned()));
+                return Err(BackupError::Damaged("the archive failed verification".to_owned()));
             }
             draft.keep_as(file)?;
             drop(source.scratch);
@@ -182,7 +182,7 @@ impl Scratch {
         };
         // The copies in it hold what the archive does, which its owner alone may read.
         let made = fs::DirBuilder::new().recursive(true).mode(0o700).create(&folder);
-        made.map_err(BackupError::io("cannot make", &folder))?;
+        made.map_err(BackupError::io("cannot create", &folder))?;
         Ok(Self(folder))
     }
 

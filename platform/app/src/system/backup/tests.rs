@@ -198,17 +198,17 @@ async fn a_damaged_archive_is_refused_before_anything_is_replaced() {
         bytes
     };
     let cases: [(&str, Vec<u8>, &str); 7] = [
-        ("a page of the database", flipped(512 + 4_096), "is not as it was written"),
-        ("a recording", newer("one\0", "ONE\0"), "is not as it was written"),
+        ("a page of the database", flipped(512 + 4_096), "does not match the manifest"),
+        ("a recording", newer("one\0", "ONE\0"), "does not match the manifest"),
         ("cut in the middle", whole[..whole.len() / 2].to_vec(), "damaged"),
-        ("cut before the manifest", whole[..find("manifest.json")].to_vec(), "cut short"),
-        ("of a newer format", newer("\"format\": 1", "\"format\": 9"), "use a newer one"),
+        ("cut before the manifest", whole[..find("manifest.json")].to_vec(), "truncated"),
+        ("of a newer format", newer("\"format\": 1", "\"format\": 9"), "use a newer release"),
         (
             "of a newer schema",
             newer("\"m20261124_000001_foundation\"", "\"m20991124_000001_foundation\""),
             "newer release",
         ),
-        ("empty", Vec::new(), "cut short"),
+        ("empty", Vec::new(), "truncated"),
     ];
     for (name, bytes, said) in cases {
         fs::write(rig.archive(), bytes).unwrap();
@@ -233,7 +233,7 @@ async fn names_that_lead_elsewhere_are_refused() {
         tar.append(&header, &b"x"[..]).unwrap();
         fs::write(rig.archive(), tar.into_inner().unwrap()).unwrap();
         let refused = rig.restore("new", false).await.unwrap_err().to_string();
-        assert!(refused.contains("leads elsewhere"), "{name}: {refused}");
+        assert!(refused.contains("leaves the target folder"), "{name}: {refused}");
     }
     assert!(!Path::new("/tmp/escaped").exists());
 }

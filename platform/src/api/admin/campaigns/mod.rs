@@ -43,6 +43,7 @@ use super::spelling::SpellChecked;
 use super::url_warnings;
 use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
+use crate::api::language::request_language;
 
 /// The numbers of one page where nothing is said.
 const USUAL_PAGE: u32 = 50;
@@ -371,9 +372,10 @@ impl CampaignsApi {
     ) -> Result<CsvFile, Problem> {
         let id = RequestId::new(campaign_id.0);
         let (app, caller) = (app.clone(), Arc::new(caller.0));
+        let lang = request_language();
         CsvFile::stretched("rejected.csv", move |after| {
             let (app, caller, id) = (app.clone(), Arc::clone(&caller), id.clone());
-            async move { report::rejected_csv(&app, &caller, &id, after).await }
+            async move { report::rejected_csv(&app, &caller, &id, after, lang).await }
         })
         .await
     }

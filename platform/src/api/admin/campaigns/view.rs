@@ -6,10 +6,12 @@ use yunling_app::campaigns::get::CampaignView;
 use yunling_app::campaigns::plan::{Fate, Plan, Planned};
 use yunling_app::campaigns::report::{Report, state};
 use yunling_domain::campaign::{CallResult, NumberResult};
+use yunling_domain::words;
 use yunling_store::campaigns::{CampaignState, NumberRow, NumberStatus, Progress};
 
 use super::definition::NewCampaign;
 use crate::api::admin::query::shown;
+use crate::api::language::{localized, request_language};
 
 /// A campaign's progress.
 #[derive(Debug, Object)]
@@ -136,6 +138,7 @@ pub(super) struct Campaign {
 
 impl Campaign {
     pub(super) fn with_warnings(view: CampaignView, warnings: Vec<String>) -> Self {
+        let warnings: Vec<_> = warnings.iter().map(localized).collect();
         Self { warnings: (!warnings.is_empty()).then_some(warnings), ..Self::from(view) }
     }
 }
@@ -320,19 +323,20 @@ impl From<Planned> for PlannedNumber {
             because: None,
         };
         let text = |text: &str| Some(text.to_owned());
+        let because = |rule: &str| Some(words::rule(rule).into_lang(request_language()));
         match planned.fate {
             Fate::Called { from } => Self { caller_id: Some(from), ..plain("called") },
             Fate::Later { at, rule } => Self {
                 at: Some(shown(at)),
                 rule: text(rule.name()),
-                because: text(rule.en()),
+                because: because(rule.name()),
                 ..plain("later")
             },
             Fate::Never { rule } => {
-                Self { rule: text(rule.name()), because: text(rule.en()), ..plain("never") }
+                Self { rule: text(rule.name()), because: because(rule.name()), ..plain("never") }
             }
             Fate::Refused { rule } => {
-                Self { rule: text(rule.name()), because: text(rule.en()), ..plain("refused") }
+                Self { rule: text(rule.name()), because: because(rule.name()), ..plain("refused") }
             }
         }
     }

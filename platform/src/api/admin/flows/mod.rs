@@ -21,6 +21,7 @@ use super::caller::Caller;
 use super::condition::condition;
 use super::query::{instant, shown};
 use crate::api::tags::Tags;
+use crate::api::language::localized;
 
 /// Room for the largest document that can be saved, and the inputs.
 const BODY_BYTES: usize = 320 * 1024;
@@ -154,7 +155,7 @@ impl FlowsApi {
         let problems =
             ivr::validate(&app, &caller.0, Value::from_iter(body.0.document)).await?.into_iter();
         let problems =
-            problems.map(|ivr::Problem { field, message }| FlowProblem { field, message });
+            problems.map(|ivr::Problem { field, message }| FlowProblem { field, message: localized(message) });
         Ok(Json(FlowValidation { problems: problems.collect() }))
     }
 

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use poem_openapi::Object;
 use serde_json::Value;
 use yunling_app::ivr::simulator::{Event, Input, Simulation};
+use crate::api::language::localized;
 
 /// A call to simulate. Give either `flow` or `document`.
 #[derive(Debug, Object)]
@@ -116,7 +117,8 @@ impl From<Event> for FlowEvent {
             kind: event.kind.to_owned(),
             flow: event.flow.to_string(),
             step: event.step.to_string(),
-            detail: event.detail,
+            // Other details are keys and names.
+            detail: if event.kind == "ask_failed" { event.detail.map(localized) } else { event.detail },
             say,
         }
     }

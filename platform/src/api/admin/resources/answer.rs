@@ -8,6 +8,7 @@ use yunling_app::provisioning::apply::Plan;
 use yunling_app::provisioning::resources::{Put, ResourceView};
 
 use crate::api::admin::query::shown;
+use crate::api::language::localized;
 
 /// A resource as the API shows it.
 pub(super) fn resource(view: ResourceView) -> Value {
@@ -55,7 +56,7 @@ pub(super) fn planned(plan: &Plan) -> Value {
             .map(|secret| json!({ "path": secret.name.as_str(), "secret": secret.effect }));
         fields.chain(secrets)
     });
-    let problems = plan.problems.iter().map(|problem| problem.problem.as_str());
+    let problems = plan.problems.iter().map(|problem| localized(&problem.problem));
     json!({ "changes": changes.collect::<Vec<_>>(), "problems": problems.collect::<Vec<_>>() })
 }
 

@@ -105,7 +105,7 @@ impl Call {
     ) -> Option<Talking> {
         if let Some(clock) = talking.clock.as_ref().filter(|clock| now >= clock.over_at()) {
             let why = match clock.refresher() {
-                Refresher::Us => "no refresh of the session succeeded in time",
+                Refresher::Us => "the session refresh timed out",
                 Refresher::Peer => "the peer did not refresh the session in time",
             };
             self.expire(talking, None, why, now, out);
@@ -115,7 +115,7 @@ impl Call {
         match &mut talking.refresh {
             Some(refresh) => match refresh.transaction.on_time(&self.timers, now) {
                 Due::GaveUp => {
-                    self.expire(talking, None, "nobody answered the session's refresh", now, out);
+                    self.expire(talking, None, "the session refresh got no response", now, out);
                     return None;
                 }
                 Due::Resend => {
@@ -258,7 +258,7 @@ impl Call {
             match status {
                 ..300 => self.take_refreshed(&mut talking, response, now, out),
                 408 | 481 => {
-                    let why = "the peer no longer knew the call when its session was refreshed";
+                    let why = "the peer did not recognise the call at the session refresh";
                     return self.expire(talking, Some(response), why, now, out);
                 }
                 _ => self.refresh_failed(&mut talking, refresh, response, status, now, out),

@@ -86,7 +86,7 @@ fn without_a_password_a_challenge_is_a_failure_wherever_it_comes_from() {
     line.receive_from_stranger(&asked);
     let [ended] = line.ended()[..] else { panic!("it has not ended") };
     assert_eq!((ended.kind, ended.sip_code), (TerminationKind::Rejected, Some(401)));
-    assert_eq!(ended.text, "the trunk asks for a password, and none is set for it");
+    assert_eq!(ended.text, "the trunk requires a password, but none is configured");
 }
 
 /// What a trunk asks for, one INVITE after another, and what is told when that leads nowhere.
@@ -95,19 +95,19 @@ fn a_challenge_that_leads_nowhere_is_told_as_the_trunks_doing() {
     let rows: [(&[&str], &str); 4] = [
         (
             &["realm=r, nonce=1", "realm=r, nonce=1, stale=true"],
-            "the trunk refuses the user name or the password that are set for it",
+            "the trunk rejected the configured username or password",
         ),
         (
             &["realm=r, nonce=1", "realm=r, nonce=2, stale=true", "realm=r, nonce=3, stale=true"],
-            "the trunk calls every nonce stale that it gave itself",
+            "the trunk rejects its own nonces as stale",
         ),
         (
             &["realm=r, nonce=1, algorithm=SHA-512-256"],
-            "the trunk asks for the digest algorithm SHA-512-256; MD5 and SHA-256 are spoken here",
+            "the trunk requires the digest algorithm SHA-512-256; only MD5 and SHA-256 are supported",
         ),
         (
             &["realm=r, nonce=1, qop=\"auth-int\""],
-            "the trunk asks for the digest protection auth-int; auth is spoken here",
+            "the trunk requires the digest qop auth-int; only auth is supported",
         ),
     ];
     for (challenges, text) in rows {

@@ -204,7 +204,7 @@ fn a_peer_without_reliable_responses_is_told_if_they_are_required() {
     assert_eq!((ended.kind, ended.sip_code), (TerminationKind::Rejected, Some(420)));
     assert_eq!(
         ended.text,
-        "the trunk has no reliable provisional responses, and its setting requires them"
+        "the trunk does not support reliable provisional responses, which its settings require"
     );
 }
 

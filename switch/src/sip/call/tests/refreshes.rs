@@ -64,7 +64,7 @@ fn an_interval_that_is_too_small_is_raised_and_answers_to_challenges_are_kept() 
     assert_eq!(line.count("ACK "), 4);
     let ended = line.ended()[0];
     assert_eq!((ended.kind, ended.sip_code), (TerminationKind::Rejected, Some(422)));
-    assert!(ended.text.starts_with("the trunk calls every session interval too small"));
+    assert!(ended.text.starts_with("the trunk rejects every session interval as too small"));
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn a_refresh_that_never_succeeds_ends_with_the_session() {
         }
         assert!((3..most).contains(&line.count("UPDATE ")), "{}", line.count("UPDATE "));
         line.ended_with_bye();
-        assert_eq!(line.expired(), Some("no refresh of the session succeeded in time"));
+        assert_eq!(line.expired(), Some("the session refresh timed out"));
     }
 }
 
@@ -207,7 +207,7 @@ fn a_peer_that_no_longer_knows_the_call_ends_it() {
         line.respond("UPDATE", status, "", "");
         line.ended_with_bye();
         assert_eq!(line.ended()[0].sip_code, Some(status));
-        let why = "the peer no longer knew the call when its session was refreshed";
+        let why = "the peer did not recognise the call at the session refresh";
         assert_eq!(line.expired(), Some(why));
     }
     let mut line = answered("");
@@ -215,7 +215,7 @@ fn a_peer_that_no_longer_knows_the_call_ends_it() {
     line.pass(32_000);
     assert_eq!(line.count("INVITE "), 1 + 7);
     line.ended_with_bye();
-    assert_eq!(line.expired(), Some("nobody answered the session's refresh"));
+    assert_eq!(line.expired(), Some("the session refresh got no response"));
 }
 
 #[test]

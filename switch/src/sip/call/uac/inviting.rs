@@ -343,13 +343,13 @@ impl Call {
                 let raised = attempts.raises < MOST_RAISES
                     && self.terms.as_mut().is_some_and(|terms| terms.raise_for_invite(response));
                 attempts.raises += 1;
-                let why = "calls every session interval too small, the one that it asked for too";
+                let why = "rejects every session interval as too small, including its own minimum";
                 if raised { Ok(()) } else { Err(Some(why.to_owned())) }
             }
             420 if self.invite.reliable == ReliableProvisionals::Required
                 && options::names(response.headers("Unsupported"), options::RELIABLE) =>
             {
-                let why = "has no reliable provisional responses, and its setting requires them";
+                let why = "does not support reliable provisional responses, which its settings require";
                 Err(Some(why.to_owned()))
             }
             _ => Err(None),

@@ -127,7 +127,7 @@ impl Entry {
             u32::try_from(more.len())
                 .ok()
                 .and_then(|more| have.checked_add(more))
-                .ok_or_else(|| io::Error::other("an entry of an archive exceeds 4 GiB"))
+                .ok_or_else(|| io::Error::other("an archive entry exceeds 4 GiB"))
         };
         (self.packed, self.plain) = (sum(self.packed, packed)?, sum(self.plain, plain)?);
         let mut crc = crc32fast::Hasher::new_with_initial(self.crc);
