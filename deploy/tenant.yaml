@@ -1,95 +1,92 @@
-# Resource documents: an example tenant with one trunk, and what else a trunk may say. Applied at start by `resources:` in
-# yunling.yaml, or at any time:
-#     yunling apply -f tenant.yaml --plan     # what would change
-#     yunling apply -f tenant.yaml            # change it
+# Resource documents for an example tenant with one trunk. Apply them at startup with `resources:`
+# in yunling.yaml, or at any time:
+#     yunling apply -f tenant.yaml --plan     # preview the changes
+#     yunling apply -f tenant.yaml            # apply them
 # `apply` finds a local server through --config (default: yunling.yaml). For a remote server, pass
 # --server URL and set YUNLING_OPERATOR_TOKEN.
 # This file is an example and is not applied by default. Replace its addresses and IDs before use.
 #
-# Applying an unchanged file does nothing. A field that was changed both here and on the server is
-# a conflict and shown in the plan; --force takes the file's value. --prune removes what an earlier
-# version of this same set had and this one has not; it touches nothing else. It needs `set:` below.
+# Applying an unchanged file has no effect. A field changed both here and on the server is shown as
+# a conflict; --force uses the file's value. --prune deletes only the resources that were removed
+# from this set, and requires `set:` below.
 
-# What this file applies belongs to this set, and no other set changes or prunes it. Give every
-# tenant's file a set of its own: without the line the set is the file's base name, and --prune is
-# refused, for two files of one name in two folders would delete each other's resources.
+# The set that manages this file's resources. No other set can change or prune them. Give each
+# tenant's file its own set. The default is the file's base name, with which --prune is refused,
+# because two files with the same name would delete each other's resources.
 set: demo
 
 trunks:
   - name: carrier-a
-    # The carrier's address; transport udp, tcp or tls (or sips:). A host name without a port is
-    # looked up by its SRV records, then under the transport's usual port.
+    # The carrier's address, with transport udp, tcp or tls (or sips:). A host name without a port is
+    # resolved by SRV record, then with the transport's default port.
     uri: "sip:198.51.100.7:5060;transport=udp"
-    max_calls: 500                               # calls at once on this trunk
-    max_cps: 50                                  # new calls a second
+    max_calls: 500                               # maximum concurrent calls
+    max_cps: 50                                  # maximum calls per second
     number_format: national                      # national | e164 | {prefix: "…"}
-    # username: "line-7"                         # where the carrier asks for a password (401, 407)
-    # password: "…"                              # sealed, never shown again; the file is where it changes
+    # username: "line-7"                         # for digest authentication (401, 407)
+    # password: "…"                              # stored encrypted and never shown; change it in this file
     # password_file: ./trunk-password            # or password_env: NAME
-    # enabled: false                             # carries nothing; absent: true
+    # enabled: false                             # disables the trunk; default: true
     #
-    # Registration. While the registrar has not taken us, the trunk takes no calls.
-    # register: true                             # absent: false
-    # register_user: "01080001000"               # the user of the address; absent: username
-    # register_expires_s: 3600                   # 60 to 86400; the registrar may say otherwise
+    # SIP registration. The trunk carries no calls until it is registered.
+    # register: true                             # default: false
+    # register_user: "01080001000"               # user part of the registered address; default: username
+    # register_expires_s: 3600                   # 60 to 86400; the registrar can override it
     #
-    # Signs of life: OPTIONS every so many seconds, 0 for never, at most 3600. Two in a row without
-    # an answer, and the trunk is down until it answers again.
+    # OPTIONS interval in seconds, at most 3600; 0 disables probing. After two consecutive unanswered
+    # probes, the trunk is down until it responds again.
     # probe_s: 30
     #
-    # Over TLS: whose certificates are believed; absent: those that the system trusts. The name must
-    # match the uri's host.
+    # Trusted certificates for TLS. Default: the system's. The certificate must match the uri's host.
     # tls: { ca_file: ./carrier-ca.pem }         # PEM; or ca: "…", or ca_env: NAME
-    # tls: { fingerprint: "ab:cd:…" }            # or this one certificate: SHA-256, 64 hex digits
+    # tls: { fingerprint: "ab:cd:…" }            # or pin one certificate: SHA-256, 64 hex digits
     #
-    # How the carrier wants to be spoken to.
-    # identity: p_asserted_identity              # | remote_party_id | none: the caller besides From
-    # caller_format: national                    # as number_format; default: e164 if that is, else national
+    # Carrier-specific signalling.
+    # identity: p_asserted_identity              # | remote_party_id | none: the caller identity header
+    # caller_format: national                    # as number_format; default: e164 if number_format is, else national
     # domain: ims.carrier.example                # IMS: host of Request-URI, To and REGISTER; never resolved
-    # from_domain: sip.example.com               # host of From; default: domain, else our own address
+    # from_domain: sip.example.com               # host of From; default: domain, else this node's address
     # from_user: line7                           # user of From; the identity header keeps the caller ID
     # user_phone: true                           # adds ;user=phone
-    # home_area: "010"                           # mobiles of other areas get a 0 in front
+    # home_area: "010"                           # mobiles of other areas are dialled with a leading 0
     # codecs: [pcma, pcmu]                       # in order of preference
-    # media_from: [198.51.100.0/24]              # further addresses that may send RTP
+    # media_from: [198.51.100.0/24]              # additional addresses that may send RTP
     # relatch: true                              # follow RTP whose source changes, as behind NAT
     # srtp: required                             # off | optional | required; use it with TLS
     # reliable: supported                        # 100rel: off | supported | required
-    # session_timer: off                         # absent: 1800 s, refreshed as the carrier likes
+    # session_timer: off                         # default: 1800 s, and the carrier chooses the refresher
     # session_timer: { interval_s: 1800, min_s: 90, refresher: us }   # us | peer; min_s from 90
 
-# Routes: which trunks carry calls to which numbers. The longest prefix of the number called decides,
-# and its trunks are tried in its order, as far as the caller ID has them too. Where the caller ID has
-# none of them the call is refused (20007); a number without a route goes over its caller ID's trunks
-# in their own order. Prefixes are compared in the number's E.164 form: +86139, 0086139 and 139 are
-# the same (mobiles), so are +8610 and 010 (a landline's area), +852 is Hong Kong. Toll-free and
-# service numbers have no E.164 form: 400, 95.
+# Routes select trunks by the longest matching prefix of the called number. A route's trunks are
+# tried in order, skipping those that the caller ID lacks. If none is left, the call is rejected
+# (20007). A number without a route uses its caller ID's trunks. Prefixes are compared in E.164
+# form: +86139, 0086139 and 139 are equivalent, as are +8610 and 010; +852 is Hong Kong.
+# Toll-free and service numbers (400, 95) have no E.164 form.
 # routes:
 #   - { prefix: "0086139", trunks: [carrier-a] }
 #   - { prefix: "+852", trunks: [carrier-b, carrier-a] }
 
-# Who runs the platform. They sign in to the console as users do, belong to no account, and may act in
-# every one.
+# Platform operators. They sign in to the console, belong to no account and can switch to any.
 # operators:
 #   - { email: ops@example.com, password_env: YUNLING_OPERATOR_PASSWORD, name: Operations }
 
 accounts:
-  - sid: abcdefghijklmnopqrstuvwxyz012345        # 32 characters; the user name of HTTP Basic
+  - sid: abcdefghijklmnopqrstuvwxyz012345        # 32 characters; the HTTP Basic username
     token_env: YUNLING_DEMO_TOKEN                # or `token: "…"`, or `token_file: ./token`
     name: Demo
-    # parent: "…"                                # the AccountSid whose sub-account this is: its owners act here too
+    # parent: "…"                                # the parent's AccountSid; its owners can act in this account
     #
-    # Who signs in to the console. What each role may do: docs/reference/auth.md. The password is the first one
-    # only; without one somebody who manages users hands out a link to set it.
+    # Console users. Roles are described in docs/reference/auth.md. The password is an initial value
+    # only. Without one, an administrator sends the user a link to set it.
     # role: owner | admin | analyst | supervisor | agent
     # users:
     #   - { email: admin@example.com, password_env: YUNLING_DEMO_PASSWORD, role: owner, name: "…" }
     #   - { email: gone@example.com, role: agent, disabled: true }
-    # How long call records are kept, days, with timelines and callbacks; absent: for ever.
+    # Retention in days of call records, timelines and callbacks. Default: unlimited.
     # cdr_keep_days: 365
-    # Calls at once, new calls a second, calls that may wait; and how many calls one callee gets at most
-    # on a day and in a week of its zone without asking for them (notices, batches and campaigns
-    # together; captchas and clicks are not counted). What is absent is not limited.
+    # Maximum concurrent calls, calls per second and queued calls, and the daily and weekly limits
+    # per callee, in the callee's time zone. The callee limits count notifications, batches and
+    # campaigns, but not verification codes or click-to-call. Default: unlimited.
     # limits: { max_calls: 100, max_cps: 20, queue_max_len: 10000, calls_per_callee_a_day: 2, calls_per_callee_a_week: 5 }
     caller_ids:
       # In order of preference: the first number is the default `from`, and a call tries the trunks
@@ -98,43 +95,43 @@ accounts:
     applications:
       - sid: "11111111111111111111111111111111"  # the `appid` of requests
         name: demo
-        # Callbacks are signed with it (Standard Webhooks). Minted by the server where absent.
+        # Callbacks are signed with it (Standard Webhooks). Default: generated by the server.
         # webhook_secret: "whsec_…"
-        notice_url: "https://crm.example.com/yunling/notice"  # results of notices and captchas
+        notice_url: "https://crm.example.com/yunling/notice"  # notification and verification code results
         status_url: "https://crm.example.com/yunling/status"  # defaults for click-to-call
         cdr_url: "https://crm.example.com/yunling/cdr"
-        # Click-to-call. `destinations` opens classes of numbers (mobile, landline, toll_free400,
-        # toll_free800, short, foreign); absent: mobiles and landlines.
+        # Number classes allowed for click-to-call: mobile, landline, toll_free400, toll_free800,
+        # short, foreign. Default: mobile and landline.
         # destinations: [mobile, landline, toll_free400]
-        # Web pages of these origins may dial with browser tokens (docs/reference/click-to-dial.md).
+        # Origins allowed to dial with browser tokens (docs/reference/click-to-dial.md).
         # origins: ["https://crm.example.com"]
-        # Recordings: where it is told that one can be had (absent: nowhere), how long they are kept,
-        # and how long a link holds (absent: as yunling.yaml says).
+        # The callback URL for finished recordings (default: none), their retention and their link
+        # lifetime (defaults: as in yunling.yaml).
         # recording_url: "https://crm.example.com/yunling/recording"
         # recording_keep_days: 90
         # recording_link_s: 86400
-        # The media library: WAV, MP3, AAC (M4A), Ogg Vorbis or FLAC. `content` of a voice item and
-        # `finishvoice` name these. They are brought to one loudness (-20 LUFS) but with
-        # `normalise: false`. The API has them too: PUT /api/v1/applications/{appid}/media/{name}.
+        # Audio files (WAV, MP3, AAC/M4A, Ogg Vorbis or FLAC) for voice contents and `finishvoice`.
+        # They are normalised to -20 LUFS unless `normalise: false` is set. You can also upload them
+        # with PUT /api/v1/applications/{appid}/media/{name}.
         # media:
         #   - { name: prompt1.wav, file: ./media/prompt1.wav }
-        #   - { name: again.wav, sha256: "…" }     # a file that is there already, by its SHA-256
+        #   - { name: again.wav, sha256: "…" }     # an uploaded file, by its SHA-256
 
-    # Caller IDs that are shown by one rule; campaigns name a pool in place of a list.
+    # Groups of caller IDs with a selection rule. A campaign can use a pool instead of a list.
     # caller_id_pools:
     #   - name: north
     #     numbers: ["01080001001", "01080001002"]
-    #     rotate: true                           # in turns; also sticky: true, local_presence: true
-    #     rest: { below_percent: 10, over_calls: 50, rest_min: 120 }   # left alone when hardly anybody answers
+    #     rotate: true                           # round robin; also sticky: true, local_presence: true
+    #     rest: { below_percent: 10, over_calls: 50, rest_min: 120 }   # cool-down after a low answer rate
 
-    # The contact centre. All of it is checked when it is applied: names that lead nowhere, steps that
-    # nobody comes to, rounds without an end. See docs/reference/inbound.md.
+    # The contact centre. Unknown references, unreachable steps and endless loops are rejected when
+    # the file is applied. See docs/reference/inbound.md.
     #
-    # Numbers under which the account is called, and where their calls go: flow, queue, agent or number.
+    # Inbound numbers and their destinations: a flow, queue, agent or number.
     # inbound_numbers:
     #   - { number: "01080002000", application: "11111111111111111111111111111111", to: { flow: main } }
     #
-    # Business hours. A special day without hours is a holiday; with hours it makes up for one.
+    # Business hours. A special day without hours is a holiday; with hours, a make-up workday.
     # schedules:
     #   - name: office
     #     hours: [{ days: [mon, tue, wed, thu, fri], from: "09:00", to: "18:00" }]
@@ -146,26 +143,26 @@ accounts:
     # queues:
     #   - name: support
     #     strategy: longest_idle                 # | round_robin | fewest_calls | best_skilled | ring_all
-    #     ring_s: 20                             # then the next agent is asked
+    #     ring_s: 20                             # ring time before trying the next agent
     #     max_wait_s: 600
     #     when_late: { number: "13800100002" }   # also when_full, when_nobody, when_closed
     #     schedule: office
-    #     same_agent_days: 7                     # whoever called in the last week gets the same agent
+    #     same_agent_days: 7                     # route repeat callers to their last agent
     #     wrap_up_s: 30
     #     dispositions: [已解决, 待跟进]
     #
-    # Agents sign in with their number and password; queues and skills are from 1 to 10.
+    # Agents sign in with their number and password; queue tiers and skill levels are 1 to 10.
     # agents:
     #   - number: "1001"
     #     name: 李雷
     #     password_env: AGENT_1001_PASSWORD
     #     phone: browser                         # | sip (needs sip_password) | pstn (needs pstn_number)
-    #     queues: { support: 1 }                 # asked in the first round
+    #     queues: { support: 1 }                 # first tier
     #     skills: { billing: 7 }
     #
     # flows:
     #   - name: main
-    #     application: "11111111111111111111111111111111"   # whose media library has the recordings
+    #     application: "11111111111111111111111111111111"   # provides the flow's audio files
     #     start: hours
     #     steps:
     #       hours: { hours: { schedule: office, open: menu, closed: bye } }

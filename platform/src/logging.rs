@@ -41,8 +41,9 @@ pub(crate) fn start_with(log: &Log, traces: Option<Traces>) -> anyhow::Result<Op
 /// What is logged.
 fn filter(log: &Log) -> anyhow::Result<EnvFilter> {
     let filter = std::env::var("YUNLING_LOG").unwrap_or_else(|_| log.filter.clone());
-    EnvFilter::try_new(format!("{QUIET},{filter}"))
-        .with_context(|| format!("invalid log.filter {filter:?}: expected \"info\" or \"info,yunling_switch=debug\""))
+    EnvFilter::try_new(format!("{QUIET},{filter}")).with_context(|| {
+        format!("invalid log.filter {filter:?}: expected \"info\" or \"info,yunling_switch=debug\"")
+    })
 }
 
 /// The lines of the log.

@@ -59,7 +59,9 @@ impl Smtp {
     pub(crate) async fn sign_in(&self) -> Result<(), MailError> {
         match self.server.test_connection().await {
             Ok(true) => Ok(()),
-            Ok(false) => Err(MailError::Unavailable("the server closed the connection after login".to_owned())),
+            Ok(false) => Err(MailError::Unavailable(
+                "the server closed the connection after login".to_owned(),
+            )),
             Err(error) => Err(fault(&error)),
         }
     }

@@ -48,7 +48,7 @@ export default async ({ open, signIn, until, picture }) => {
   await choose("1".repeat(16 * 1024 * 1024 + 1));
   await page.getByText("文件超过 16 MiB").waitFor();
   await choose('姓名,手机号码,Amount\r\n甲,137-0013-8000,"¥1,234.50"\r\n乙,1.38E+10,8\r\n');
-  const shown = ["姓名 → 忽略", "手机号码 → 号码", "Amount → 播报内容", "13700138000", "一千二百三十四元五角", "scientific notation"];
+  const shown = ["姓名 → 忽略", "手机号码 → 号码", "Amount → 播报内容", "13700138000", "一千二百三十四元五角", "科学计数法"];
   for (const text of shown) await preview.getByText(text).waitFor();
   await picture(page, "campaign-import");
   // The upload is held back until its progress bar has been seen.

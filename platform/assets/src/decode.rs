@@ -69,8 +69,7 @@ pub(crate) fn decode(
     }
     // A decoder that panics was made to by this file: its sender's fault, and no reason to fall.
     let decoding = AssertUnwindSafe(|| decode_streams(format, bytes, limit_s, sink));
-    catch_unwind(decoding)
-        .unwrap_or_else(|_| Err(damaged(format, 0, "the decoder failed")))
+    catch_unwind(decoding).unwrap_or_else(|_| Err(damaged(format, 0, "the decoder failed")))
 }
 
 /// The marker and the header of the STREAMINFO block (RFC 9639, section 8).
@@ -244,7 +243,11 @@ impl<'a> Stream<'a> {
             if audio.frames() == 0 {
                 empty += 1;
                 if empty > MOST_EMPTY_PACKETS {
-                    return Err(damaged(format, at_ms(frames, &shape), "the remaining data has no audio"));
+                    return Err(damaged(
+                        format,
+                        at_ms(frames, &shape),
+                        "the remaining data has no audio",
+                    ));
                 }
                 continue;
             }

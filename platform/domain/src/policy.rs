@@ -182,13 +182,9 @@ impl Rule {
             Self::CallerIdDefault => "The application has no available caller ID",
             Self::DestinationClass => "Calls to this destination class are not allowed",
             Self::DoNotCall => "The number is on the account's do-not-call list",
-            Self::CalleeCap => {
-                "The number's daily or weekly call limit has been reached"
-            }
+            Self::CalleeCap => "The number's daily or weekly call limit has been reached",
             Self::TrunkConfigured => "The caller ID has no trunk",
-            Self::RouteTrunks => {
-                "No trunk on the destination's route supports the caller ID"
-            }
+            Self::RouteTrunks => "No trunk on the destination's route supports the caller ID",
             Self::TrunksDown => "All eligible trunks are down or draining",
             Self::Passed => "Policy check passed",
         }

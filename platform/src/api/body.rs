@@ -32,8 +32,7 @@ pub(super) async fn read(body: Body, limit_bytes: usize) -> Result<Vec<u8>, AppE
 pub(super) async fn read_json(body: Body, limit_bytes: usize) -> Result<Vec<u8>, AppError> {
     let bytes = read(body, limit_bytes).await?;
     if holds_nul(&bytes) {
-        return Err(AppError::new(BAD_PARAMETER)
-            .with_detail("strings must not contain \\u0000"));
+        return Err(AppError::new(BAD_PARAMETER).with_detail("strings must not contain \\u0000"));
     }
     Ok(bytes)
 }

@@ -40,8 +40,7 @@ impl<E: Endpoint> Endpoint for Answering<E> {
         let id = request.data::<RequestId>().cloned().unwrap_or_default();
         let lang = problem_language(request.headers());
         if names_nul(&request) {
-            let refusal = AppError::new(BAD_PARAMETER)
-                .with_detail("the URL must not contain %00");
+            let refusal = AppError::new(BAD_PARAMETER).with_detail("the URL must not contain %00");
             return Ok(surface.failure(app.as_ref(), &id, lang, refusal));
         }
         match self.0.call(request).await {

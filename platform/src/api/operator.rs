@@ -32,7 +32,9 @@ impl OperatorToken {
                 refuse_exposed(&path)?;
                 match text.trim() {
                     "" => {
-                        bail!("{shown} is empty: delete it, and the next start generates a new token")
+                        bail!(
+                            "{shown} is empty: delete it, and the next start generates a new token"
+                        )
                     }
                     token => Ok(Self::of(token)),
                 }

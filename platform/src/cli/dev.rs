@@ -68,7 +68,8 @@ impl Dev {
 
 /// The settings that a developer does not have to write, as the file that they would be.
 fn settings(data: &Path, http: SocketAddr, resources: &[PathBuf]) -> anyhow::Result<Settings> {
-    let data = std::path::absolute(data).context("--data cannot be resolved to an absolute path")?;
+    let data =
+        std::path::absolute(data).context("--data cannot be resolved to an absolute path")?;
     let sip = network::free_port(5060)?;
     let yaml = serde_json::json!({
         "node": "10000",
@@ -86,10 +87,8 @@ fn settings(data: &Path, http: SocketAddr, resources: &[PathBuf]) -> anyhow::Res
         "log": { "filter": "warn" },
     });
     let file = data.join("yunling.yaml");
-    let text = format!(
-        "# Regenerated at each start of `yunling dev`.\n{}",
-        serde_yaml::to_string(&yaml)?
-    );
+    let text =
+        format!("# Regenerated at each start of `yunling dev`.\n{}", serde_yaml::to_string(&yaml)?);
     std::fs::write(&file, &text).with_context(|| format!("cannot write {}", file.display()))?;
     Ok(Settings::load(&file)?)
 }

@@ -117,7 +117,9 @@ pub(super) fn stop_signal() -> anyhow::Result<CancellationToken> {
                 _ = interrupt.recv() => {}
             }
             if stopped.is_cancelled() {
-                tracing::warn!("second stop signal: exiting now; the next start recovers interrupted calls");
+                tracing::warn!(
+                    "second stop signal: exiting now; the next start recovers interrupted calls"
+                );
                 std::process::exit(1);
             }
             stopped.cancel();

@@ -102,10 +102,11 @@ fn reply(id: &Value, result: Result<Value, AppError>, lang: Lang) -> Message {
                 (false, Lang::En) => error.code.en,
             };
             let detail = yunling_domain::words::translate(&error.detail, lang);
-            let message = error.field.as_ref().map_or(summary.to_owned(), |field| {
-                format!("{summary} ({field}: {detail})")
-            });
-            (error.code.number.to_string(), message, json!({ "errorDetail": detail }))
+            let message = error
+                .field
+                .as_ref()
+                .map_or(summary.to_owned(), |field| format!("{summary} ({field}: {detail})"));
+            (error.code.number.to_string(), message, json!({ "errorDetail": error.detail }))
         }
     };
     Message::Text(json!({ "type": "reply", "id": id, "statusCode": code, "statusMsg": message, "data": data }).to_string())

@@ -55,10 +55,13 @@ pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mu
             report.fail(
                 name,
                 both!(
-                    "对端会被告知 {ip}，无法应答",
+                    "通告地址 {ip} 对端无法访问",
                     "the advertised address {ip} is not reachable by peers"
                 ),
-                both!("在 {key} 写明对端可达的地址", "set {key} to the address at which peers reach this machine"),
+                both!(
+                    "在 {key} 写明对端可达的地址",
+                    "set {key} to the address at which peers reach this machine"
+                ),
             );
             continue;
         }
@@ -66,7 +69,7 @@ pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mu
         match &farthest {
             Some((trunk, far)) if reach < *far => {
                 let found = both!(
-                    "对端被告知 {ip}，但线路 {trunk} 在其网络之外",
+                    "通告地址为 {ip}，但线路 {trunk} 在其网络之外",
                     "the advertised address is {ip}, but the trunk {trunk} is outside its network"
                 );
                 let advice = both!(
@@ -79,7 +82,7 @@ pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mu
                     report.warn(name, found, advice);
                 }
             }
-            _ => report.ok(name, both!("对端被告知 {ip}", "the advertised address is {ip}")),
+            _ => report.ok(name, both!("通告地址为 {ip}", "the advertised address is {ip}")),
         }
     }
     let sip = told.first().map(|(_, _, ip)| *ip);

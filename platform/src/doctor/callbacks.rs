@@ -35,10 +35,7 @@ pub(super) async fn look(
         let left = origins.len() - MOST;
         report.skip(
             "callbacks",
-            both!(
-                "另有 {left} 个回调地址未检查",
-                "{left} more callback URLs were not checked"
-            ),
+            both!("另有 {left} 个回调地址未检查", "{left} more callback URLs were not checked"),
         );
     }
     readings
@@ -95,10 +92,8 @@ async fn look_at(settings: &Settings, origin: &Url, report: &mut Report) -> Opti
     match client.head(origin.clone()).send().await {
         Ok(answer) => {
             let took = began.elapsed();
-            report.ok(
-                name,
-                both!("{origin} 可达，{took:.0?}", "{origin} is reachable, {took:.0?}"),
-            );
+            report
+                .ok(name, both!("{origin} 可达，{took:.0?}", "{origin} is reachable, {took:.0?}"));
             let tls = answer.extensions().get::<TlsInfo>();
             if let Some(certificate) = tls.and_then(TlsInfo::peer_certificate) {
                 let name = format!("certificate {host}");

@@ -34,8 +34,7 @@ pub(super) fn look(settings: &Settings, report: &mut Report) {
     let (name, file) = ("certificate sip.tls", files.certificate.display());
     let read = fs::read_to_string(&files.certificate).map_err(|error| error.to_string());
     let found = read.and_then(|pem| {
-        first_of_pem(&pem)
-            .ok_or_else(|| "no PEM certificate (-----BEGIN CERTIFICATE-----)".into())
+        first_of_pem(&pem).ok_or_else(|| "no PEM certificate (-----BEGIN CERTIFICATE-----)".into())
     });
     match found {
         Ok(der) => look_at(name, &der, Whose::Ours, report),

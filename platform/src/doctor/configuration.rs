@@ -72,7 +72,7 @@ pub(super) async fn read(settings: &Settings, report: &mut Report) -> Option<Con
             );
             if trunks == 0 {
                 let advice = both!(
-                    "用 yunling apply 配置线路，否则无法外呼",
+                    "在控制台或用 yunling apply 添加线路，否则无法外呼",
                     "add a trunk in the console or with yunling apply: calls require one"
                 );
                 report.warn("configuration", found, advice);
@@ -85,7 +85,10 @@ pub(super) async fn read(settings: &Settings, report: &mut Report) -> Option<Con
             report.fail(
                 "configuration",
                 both!("{error:#}", "{error:#}"),
-                both!("按上面的位置修正资源文件，或恢复匹配的 secret.key", "fix the reported documents, or restore the database's secret.key"),
+                both!(
+                    "按上面的位置修正资源文件，或恢复匹配的 secret.key",
+                    "fix the reported documents, or restore the database's secret.key"
+                ),
             );
             None
         }

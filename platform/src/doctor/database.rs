@@ -47,7 +47,7 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
                 "database",
                 both!("{error}", "{error}"),
                 both!(
-                    "检查 database.url、数据库服务和账号权限；备份恢复见 OPERATIONS",
+                    "检查 database.url、数据库服务和账号权限；备份恢复见 docs/operations/backup.md",
                     "check database.url, the server and the user's privileges; to restore, see docs/operations/backup.md"
                 ),
             );
@@ -90,7 +90,7 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
     match write_times(url).await {
         Ok([usual, slowest]) => {
             let found = both!(
-                "提交一次：中位 {usual:.1?}，最慢 {slowest:.1?}",
+                "提交延迟：中位 {usual:.1?}，最慢 {slowest:.1?}",
                 "commit latency {usual:.1?} (p50), {slowest:.1?} (max)"
             );
             if usual > SLOW {
@@ -132,7 +132,10 @@ fn judge_rights(statements: &[String], report: &mut Report) {
     let statements = statements.join("; ");
     report.fail(
         "database_rights",
-        both!("数据库账号缺少权限，或缺少扩展", "the role lacks privileges, or extensions are missing"),
+        both!(
+            "数据库账号缺少权限，或缺少扩展",
+            "the role lacks privileges, or extensions are missing"
+        ),
         both!("请数据库管理员执行：{statements}", "have an administrator run: {statements}"),
     );
 }

@@ -40,7 +40,10 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
             ),
             _ => report.fail(
                 "data_dir",
-                both!("{shown}：不存在，也无法创建", "{shown}: does not exist and cannot be created"),
+                both!(
+                    "{shown}：不存在，也无法创建",
+                    "{shown}: does not exist and cannot be created"
+                ),
                 both!(
                     "创建该目录并归节点的用户所有，或修改 data_dir",
                     "create it with the node's user as its owner, or change data_dir"

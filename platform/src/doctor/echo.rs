@@ -136,7 +136,10 @@ async fn speak(engine: &mut Throwaway, to: SocketAddr) -> anyhow::Result<MediaFi
                 engine.switch.send(Command::HangUp { leg: leg.clone(), why })?;
             }
             EventKind::Ended { termination, figures } => {
-                anyhow::ensure!(figures.sent_packets > 0, "the call was not answered: {termination:?}");
+                anyhow::ensure!(
+                    figures.sent_packets > 0,
+                    "the call was not answered: {termination:?}"
+                );
                 return Ok(figures);
             }
             EventKind::Trying

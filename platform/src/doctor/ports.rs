@@ -27,12 +27,14 @@ pub(super) async fn look_sip(settings: &Settings, report: &mut Report) -> Runnin
     let health = health(&settings.http).await;
     let running = if health.is_some() { Running::Yes } else { Running::No };
     match health {
-        Some(200) => report
-            .ok("node", both!("正在运行，/healthz 正常", "running and healthy")),
+        Some(200) => report.ok("node", both!("正在运行，/healthz 正常", "running and healthy")),
         Some(status) => report.fail(
             "node",
             both!("正在运行，但 /healthz 返回 {status}", "running, but /healthz returns {status}"),
-            both!("查看 /healthz 的内容和节点日志", "check the /healthz response and the node's log"),
+            both!(
+                "查看 /healthz 的内容和节点日志",
+                "check the /healthz response and the node's log"
+            ),
         ),
         None => report.ok("node", both!("未在运行", "not running")),
     }

@@ -29,7 +29,8 @@ pub(super) async fn look(settings: &Settings, trunks: &[Arc<Trunk>], report: &mu
     let mut engine = match Throwaway::start(settings, |_| {}).await {
         Ok(engine) => engine,
         Err(error) => {
-            report.skip("trunks", both!("无法探测：{error:#}", "cannot probe the trunks: {error:#}"));
+            report
+                .skip("trunks", both!("无法探测：{error:#}", "cannot probe the trunks: {error:#}"));
             return;
         }
     };
@@ -92,7 +93,10 @@ fn judge(trunk: &Trunk, heard: Option<&TrunkEventKind>, report: &mut Report) {
         Some(TrunkEventKind::Silent { sip_code: Some(code), text, .. }) => report.fail(
             name,
             both!("{host}{port} 应答 {code}：{text}", "{host}{port} answers {code}: {text}"),
-            both!("对端在线但拒绝服务，联系运营商", "the carrier is reachable but rejects the request: contact the carrier"),
+            both!(
+                "对端在线但拒绝服务，联系运营商",
+                "the carrier is reachable but rejects the request: contact the carrier"
+            ),
         ),
         Some(TrunkEventKind::Silent { text, .. }) => {
             report.fail(name, both!("{host}{port}：{text}", "{host}{port}: {text}"), advice);

@@ -84,7 +84,9 @@ impl<E: Endpoint> Endpoint for Guarded<E> {
         let lang = api::problem_language(request.headers());
         let observation = Observation::begin(&request);
         let mut response = async {
-            let handled = AssertUnwindSafe(api::in_language(lang, self.inner.call(request))).catch_unwind().await;
+            let handled = AssertUnwindSafe(api::in_language(lang, self.inner.call(request)))
+                .catch_unwind()
+                .await;
             let response = match handled {
                 Ok(Ok(answer)) => answer.into_response(),
                 Ok(Err(error)) => error.into_response(),

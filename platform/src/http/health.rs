@@ -67,7 +67,9 @@ impl Health {
         match probe {
             Ok(Ok(())) => {}
             Ok(Err(error)) => tracing::warn!(%error, "database writes are failing"),
-            Err(_) => tracing::warn!("a database write did not complete within {WRITABLE_WITHIN:?}"),
+            Err(_) => {
+                tracing::warn!("a database write did not complete within {WRITABLE_WITHIN:?}")
+            }
         }
         *known = Some((Instant::now(), writable));
         writable

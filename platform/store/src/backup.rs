@@ -94,10 +94,10 @@ async fn check(connection: &mut SqliteConnection) -> Result<SchemaState, StoreEr
         return Err(StoreError::unavailable(Unavailability::Damaged, verdict));
     }
     let history = "SELECT version FROM seaql_migrations ORDER BY version";
-    let applied: Vec<String> = sqlx::query_scalar(history)
-        .fetch_all(connection)
-        .await
-        .map_err(|error| StoreError::Schema(format!("the file is not a Yunling database: {error}")))?;
+    let applied: Vec<String> =
+        sqlx::query_scalar(history).fetch_all(connection).await.map_err(|error| {
+            StoreError::Schema(format!("the file is not a Yunling database: {error}"))
+        })?;
     SchemaState::of_history(applied)
 }
 

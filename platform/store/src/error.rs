@@ -47,7 +47,9 @@ pub enum StoreError {
         expected: &'static str,
     },
     /// Another process runs under this node number.
-    #[error("node {node} is in use: {detail}; give this process another `node`, or stop the other process")]
+    #[error(
+        "node {node} is in use: {detail}; give this process another `node`, or stop the other process"
+    )]
     NodeTaken {
         /// The number.
         node: String,

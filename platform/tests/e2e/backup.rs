@@ -143,7 +143,10 @@ async fn a_backup_goes_to_standard_output_without_secrets() {
     std::fs::write(&archive, &said.stdout).unwrap();
 
     let refused = restore(&config, &archive, &["--force"]).await;
-    assert!(!refused.success && refused.stderr.contains("a node is running on this data"), "{refused:?}");
+    assert!(
+        !refused.success && refused.stderr.contains("a node is running on this data"),
+        "{refused:?}"
+    );
     assert!(world.node.terminate().await.success());
     let restored = must(restore(&config, &archive, &["--force"]).await);
     assert!(restored.text().contains("previous data"), "{restored:?}");

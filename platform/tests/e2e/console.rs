@@ -37,6 +37,7 @@ journeys! {
     a_flow_is_edited_simulated_and_rolled_back
     a_voicemail_reaches_the_inbox
     an_agent_takes_a_call_and_supervises_another
+    errors_are_shown_in_chinese
     the_keyboard_is_enough
     every_page_looks_right
 }

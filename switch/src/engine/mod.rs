@@ -199,7 +199,10 @@ impl Switch {
         let idle = self.core.registry.wait_until_idle(patience);
         let (idle, ()) = tokio::join!(idle, self.core.trunks.close(patience));
         if !idle {
-            tracing::warn!(legs = self.live_legs(), "shutting down with legs that did not end in time");
+            tracing::warn!(
+                legs = self.live_legs(),
+                "shutting down with legs that did not end in time"
+            );
         }
         self.core.closed.store(true, Ordering::Release);
         self.core.stack.close();

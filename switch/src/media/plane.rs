@@ -149,7 +149,10 @@ impl MediaPlane {
         if let Some(shard) = self.homes.shard_of(owner)
             && !self.shards[shard].send(Command::StopRecording(id))
         {
-            tracing::error!(?id, "failed to stop a recording because its shard is overloaded; it ends with its legs");
+            tracing::error!(
+                ?id,
+                "failed to stop a recording because its shard is overloaded; it ends with its legs"
+            );
         }
     }
 

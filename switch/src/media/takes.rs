@@ -123,7 +123,10 @@ impl Takes {
         }
         if !self.ended.is_empty() {
             let recordings = self.ended.len();
-            tracing::error!(recordings, "failed to finish recordings: the recorder's queue is full");
+            tracing::error!(
+                recordings,
+                "failed to finish recordings: the recorder's queue is full"
+            );
         }
     }
 

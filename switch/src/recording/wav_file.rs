@@ -42,7 +42,10 @@ impl WavFile {
             DirBuilder::new().recursive(true).mode(0o700).create(folder)?;
         }
         if path.exists() {
-            return Err(io::Error::new(io::ErrorKind::AlreadyExists, "a recording with this name already exists"));
+            return Err(io::Error::new(
+                io::ErrorKind::AlreadyExists,
+                "a recording with this name already exists",
+            ));
         }
         let unfinished = unfinished_name(path);
         let mut file =

@@ -134,7 +134,8 @@ impl Registration {
     fn registered(&mut self, answer: &Answer, now: Instant, random: u64) -> TrunkEventKind {
         let expires_s = answer.expires_s.unwrap_or(self.asked_s);
         if expires_s == 0 {
-            let text = "the registrar accepted the request but did not store the registration".to_owned();
+            let text =
+                "the registrar accepted the request but did not store the registration".to_owned();
             return self.refused(Some(answer.code), text, now, random);
         }
         (self.failures, self.raised) = (0, false);

@@ -22,9 +22,8 @@ use yunling_store::{Lane, credentials};
 /// `CONFLICT` where somebody changed the account at the same moment.
 pub async fn rotate_token(app: &App, caller: &Granted<ManageKeys>) -> Result<Plain, AppError> {
     if *caller.scopes() != Scopes::All {
-        return Err(AppError::new(SCOPE_MISSING).with_detail(
-            "requires the account token: an API key cannot rotate it",
-        ));
+        return Err(AppError::new(SCOPE_MISSING)
+            .with_detail("requires the account token: an API key cannot rotate it"));
     }
     let account = caller.account();
     let kind = ResourceKind::Account;

@@ -39,9 +39,7 @@ pub async fn rotate_webhook_secret(
     let row =
         resources::get(app.store().reader(), kind.as_str(), account.as_str(), application.as_str())
             .await?
-            .ok_or_else(|| {
-                AppError::new(NOT_FOUND).with_detail("application not found")
-            })?;
+            .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("application not found"))?;
     let version = row.version;
     let mut doc = read(row)?;
     let fresh = match step {

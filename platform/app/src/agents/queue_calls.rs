@@ -140,8 +140,9 @@ pub async fn list(
 pub async fn cancel(app: &App, caller: &Granted<Dial>, id: ConversationId) -> Result<(), AppError> {
     let account = caller.account().clone();
     if !app.centre().is_some_and(|centre| centre.cancel_queue_call(&account, &id)) {
-        return Err(AppError::new(error_code::NOT_FOUND)
-            .with_detail("pending queue call not found"));
+        return Err(
+            AppError::new(error_code::NOT_FOUND).with_detail("pending queue call not found")
+        );
     }
     Ok(app
         .store()

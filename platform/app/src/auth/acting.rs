@@ -32,8 +32,7 @@ pub(super) fn own_or_below(
 
 /// Whether there is such an account is not told.
 pub(super) fn nowhere() -> AppError {
-    AppError::new(ACCOUNT_MISMATCH)
-        .with_detail("account not found, or you cannot switch to it")
+    AppError::new(ACCOUNT_MISMATCH).with_detail("account not found, or you cannot switch to it")
 }
 
 impl Principal {

@@ -79,9 +79,8 @@ impl SignedIn {
 
 /// What an operator is told who asks for what belongs to an account.
 fn no_account() -> AppError {
-    AppError::new(SCOPE_MISSING).with_detail(
-        "an operator must select an account: set Yunling-Account to its AccountSid",
-    )
+    AppError::new(SCOPE_MISSING)
+        .with_detail("an operator must select an account: set Yunling-Account to its AccountSid")
 }
 
 impl Operator {
@@ -96,8 +95,9 @@ impl Operator {
     ) -> Result<Granted<S>, AppError> {
         let account = AccountId::new(named.ok_or_else(no_account)?);
         if directory.account(&account).is_none() {
-            return Err(AppError::new(ACCOUNT_MISMATCH)
-                .with_detail("the selected account was not found"));
+            return Err(
+                AppError::new(ACCOUNT_MISMATCH).with_detail("the selected account was not found")
+            );
         }
         Ok(self.in_account(account))
     }

@@ -51,7 +51,8 @@ pub async fn run(app: &App, attempt: &NewAttempt, spec: Value) -> Result<Brief, 
         AppError::new(INTERNAL).with_detail("failed to read the campaign's rows")
     };
     let found = briefing(app.store().reader(), call).await?;
-    let found = found.ok_or_else(|| unreadable("the call does not belong to a campaign".to_owned()))?;
+    let found =
+        found.ok_or_else(|| unreadable("the call does not belong to a campaign".to_owned()))?;
     match found.state {
         CampaignState::Running => {}
         CampaignState::Paused | CampaignState::Draft | CampaignState::Loading => {

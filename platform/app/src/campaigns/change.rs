@@ -92,9 +92,11 @@ pub async fn run(
 fn is_not_over(campaign: &Campaign, now: Micros) -> Result<(), AppError> {
     let is_stopped = matches!(campaign.state, CampaignState::Draft | CampaignState::Paused);
     match campaign.rules.schedule.ends_at {
-        Some(end) if is_stopped && end <= now => {
-            Err(AppError::field(BAD_PARAMETER, "endsAt", "the end time has passed: change it first"))
-        }
+        Some(end) if is_stopped && end <= now => Err(AppError::field(
+            BAD_PARAMETER,
+            "endsAt",
+            "the end time has passed: change it first",
+        )),
         _ => Ok(()),
     }
 }
@@ -132,6 +134,10 @@ pub(super) fn first_fire(campaign: &Campaign, now: Micros) -> Result<Option<Micr
     let next = cron.next_after(rules.zones.default_zone(), from);
     match next.filter(|at| rules.schedule.ends_at.is_none_or(|end| *at < end)) {
         Some(next) => Ok(Some(next)),
-        None => Err(AppError::field(BAD_PARAMETER, "cron", "the schedule has no run before the end time")),
+        None => Err(AppError::field(
+            BAD_PARAMETER,
+            "cron",
+            "the schedule has no run before the end time",
+        )),
     }
 }

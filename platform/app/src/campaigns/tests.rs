@@ -226,7 +226,8 @@ async fn rows_that_cannot_be_called_come_back_with_their_reasons() {
     assert!(first.text.starts_with(&format!("{head}x,3,c,")), "{}", first.text);
     assert!(first.text.ends_with(",4\r\n"), "{}", first.text);
     assert_eq!(first.text.lines().count(), 2, "the list before is forgotten: {}", first.text);
-    let rest = report::rejected_csv(&world.app, &reading, &id, first.after, Lang::En).await.unwrap();
+    let rest =
+        report::rejected_csv(&world.app, &reading, &id, first.after, Lang::En).await.unwrap();
     assert_eq!((rest.text.as_str(), rest.after), ("", None));
 
     let bad = [&b"number\n1\n"[..], b"", b"number,amount\n\xff\n"];

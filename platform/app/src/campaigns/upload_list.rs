@@ -72,7 +72,9 @@ pub(super) async fn read(
     let application = directory
         .application(caller.account(), &view.progress.campaign.application)
         .cloned()
-        .ok_or_else(|| AppError::new(CONFLICT).with_detail("the campaign's application was deleted"))?;
+        .ok_or_else(|| {
+            AppError::new(CONFLICT).with_detail("the campaign's application was deleted")
+        })?;
     let limit = usize::try_from(app.settings().calls.batch_max_numbers).unwrap_or(usize::MAX);
     let reading = background::run(move || {
         let text = file.text()?;
@@ -160,7 +162,9 @@ async fn not_taken(
             "only a draft or a paused recurring campaign can have its list replaced, and this one is {state}"
         ),
         (None, ListKind::More) => {
-            format!("numbers can be added only to a draft or paused campaign, and this one is {state}")
+            format!(
+                "numbers can be added only to a draft or paused campaign, and this one is {state}"
+            )
         }
     };
     Ok(AppError::new(CONFLICT).with_detail(detail))

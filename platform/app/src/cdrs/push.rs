@@ -144,7 +144,8 @@ fn address(
     application: &ApplicationId,
 ) -> Result<String, AppError> {
     push_url(app, account, application).ok_or_else(|| {
-        AppError::new(NO_CDR_URL).with_detail(format!("application {application} has no CDR callback URL"))
+        AppError::new(NO_CDR_URL)
+            .with_detail(format!("application {application} has no CDR callback URL"))
     })
 }
 

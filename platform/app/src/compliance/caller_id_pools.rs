@@ -86,8 +86,7 @@ pub(crate) fn check(
     pool: &str,
 ) -> Result<Number, AppError> {
     let rules = account.caller_id_pools.get(pool);
-    let rules =
-        rules.ok_or_else(|| bad(field, "caller ID pool not found"))?;
+    let rules = rules.ok_or_else(|| bad(field, "caller ID pool not found"))?;
     let first = allowed(application, rules).into_iter().next();
     first.and_then(|line| Number::parse_dialable(&line.number).ok()).ok_or_else(|| {
         let detail = "the application is not allowed to use any caller ID in this pool";

@@ -144,8 +144,8 @@ impl StoredDoc {
     ) -> Result<Self, UnreadableRow> {
         let wrong =
             |problem: String| UnreadableRow { kind: kind.to_owned(), key: key.clone(), problem };
-        let known = ResourceKind::from_stored(kind)
-            .ok_or_else(|| wrong("unknown kind".to_owned()))?;
+        let known =
+            ResourceKind::from_stored(kind).ok_or_else(|| wrong("unknown kind".to_owned()))?;
         let Value::Object(mut fields) = doc else {
             return Err(wrong("the document is not an object".to_owned()));
         };

@@ -52,15 +52,11 @@ pub async fn get_sip(
         Some(_) => Err(AppError::new(SIP_TRACE_NOT_KEPT).with_detail(why_not(app))),
         None if runs => Err(AppError::new(SIP_TRACE_NOT_KEPT)
             .with_detail("the conversation is active and has no SIP messages yet")),
-        None if !app.sip_traces().rule().gathers() => {
-            Err(AppError::new(NOT_FOUND).with_detail(format!(
-                "conversation {id} was not found or has not ended, and {}",
-                why_not(app)
-            )))
-        }
-        None => Err(AppError::new(NOT_FOUND).with_detail(format!(
-            "conversation {id} was not found or is active on another node"
-        ))),
+        None if !app.sip_traces().rule().gathers() => Err(AppError::new(NOT_FOUND).with_detail(
+            format!("conversation {id} was not found or has not ended, and {}", why_not(app)),
+        )),
+        None => Err(AppError::new(NOT_FOUND)
+            .with_detail(format!("conversation {id} was not found or is active on another node"))),
     }
 }
 

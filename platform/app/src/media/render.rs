@@ -110,8 +110,9 @@ pub(crate) async fn media(
     name: &str,
 ) -> Result<Piece, AppError> {
     let lost = || {
-        AppError::new(UNKNOWN_MEDIA)
-            .with_detail(format!("the audio file {name:?} is no longer in the application's media library"))
+        AppError::new(UNKNOWN_MEDIA).with_detail(format!(
+            "the audio file {name:?} is no longer in the application's media library"
+        ))
     };
     let found = application.media.get(name).ok_or_else(lost)?;
     let audio = app.media().audio(app.store(), &found.sha256).await?.ok_or_else(lost)?;

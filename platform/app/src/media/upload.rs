@@ -109,8 +109,7 @@ pub async fn upload(
 }
 
 fn moving() -> AppError {
-    AppError::new(CONFLICT)
-        .with_detail("the audio file is being changed by another request")
+    AppError::new(CONFLICT).with_detail("the audio file is being changed by another request")
 }
 
 fn check(condition: Condition, before: Option<&Resource>) -> Result<(), AppError> {
@@ -133,7 +132,9 @@ fn check(condition: Condition, before: Option<&Resource>) -> Result<(), AppError
         }
         (Condition::Version(expected), found) => {
             let found = found.map_or("none".to_owned(), |row| format!("version {}", row.version));
-            let detail = format!("expected version {expected}, found {found}: reload the audio file and try again");
+            let detail = format!(
+                "expected version {expected}, found {found}: reload the audio file and try again"
+            );
             Err(AppError::field(CONFLICT, "If-Match", detail))
         }
     }
@@ -206,7 +207,9 @@ async fn commit(
                 resources::upsert(tx, &new, Some(expected), now).await?;
                 // The row that `upsert` moved keeps sweeps away from here on.
                 if !media_blobs::exists(tx, &stored_name).await? {
-                    return Err(StoreError::Conflict("the audio data was removed during the upload".to_owned()));
+                    return Err(StoreError::Conflict(
+                        "the audio data was removed during the upload".to_owned(),
+                    ));
                 }
                 audit::append(tx, &entry).await
             })

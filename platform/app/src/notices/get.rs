@@ -17,9 +17,8 @@ pub async fn get(
     id: &RequestId,
 ) -> Result<Request, AppError> {
     let found = requests::get(app.store().reader(), caller.account(), id).await?;
-    let mut found = found.ok_or_else(|| {
-        AppError::new(NOT_FOUND).with_detail(format!("request {id} not found"))
-    })?;
+    let mut found = found
+        .ok_or_else(|| AppError::new(NOT_FOUND).with_detail(format!("request {id} not found")))?;
     number_privacy::of_request(caller, &mut found);
     Ok(found)
 }

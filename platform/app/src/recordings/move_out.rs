@@ -92,9 +92,14 @@ async fn note_missing(app: &App, recording: &Recording, path: &Path) -> Result<(
         .writer()
         .write_patiently(Lane::Bulk, move |tx| {
             Box::pin(async move {
-                let is_missing =
-                    recordings::mark_missing(tx, &account, &id, now, "the recording file was removed")
-                        .await?;
+                let is_missing = recordings::mark_missing(
+                    tx,
+                    &account,
+                    &id,
+                    now,
+                    "the recording file was removed",
+                )
+                .await?;
                 if is_missing {
                     voicemails::delete(tx, &account, &id).await?;
                 }

@@ -107,7 +107,10 @@ async fn end_of(app: &App, recording: &Recording, found: &[Found]) -> End {
     let path = app.settings().recordings.folder().join(&recording.begun.key);
     let interrupted = || {
         let at: Micros = recording.begun.created_at;
-        format!("the node stopped during the recording, which started {}", at.rfc3339(chrono_tz::UTC))
+        format!(
+            "the node stopped during the recording, which started {}",
+            at.rfc3339(chrono_tz::UTC)
+        )
     };
     if let Some(found) = found.iter().find(|found| found.path == path) {
         let failure = Some(interrupted());

@@ -143,8 +143,7 @@ pub(crate) async fn take<'a>(
 }
 
 fn full(waiting: u64, limit: u64, retry_after_s: u32) -> AppError {
-    let detail =
-        format!("the account has {waiting} calls in this queue: the limit is {limit}");
+    let detail = format!("the account has {waiting} calls in this queue: the limit is {limit}");
     AppError::new(QUEUE_FULL).with_detail(detail).retry_after(retry_after_s)
 }
 

@@ -27,7 +27,9 @@ impl Condition {
             (Self::Nothing, Some(version)) => Err(AppError::field(
                 ALREADY_EXISTS,
                 "If-None-Match",
-                format!("this name is already in use (version {version}): choose another name, or edit the existing resource"),
+                format!(
+                    "this name is already in use (version {version}): choose another name, or edit the existing resource"
+                ),
             )),
             (Self::Something | Self::Version(_), None) => Err(AppError::new(NOT_FOUND)),
             (Self::Version(expected), Some(found)) if expected == found => Ok(()),

@@ -56,7 +56,9 @@ pub enum KeyFileError {
         file: String,
     },
     /// Others may read it.
-    #[error("secret key file {file} is readable by other users (mode {mode:o}): run chmod 600 on it")]
+    #[error(
+        "secret key file {file} is readable by other users (mode {mode:o}): run chmod 600 on it"
+    )]
     Exposed {
         /// The file.
         file: String,

@@ -37,9 +37,7 @@ impl Sealed {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum UnsealError {
     /// It was sealed under a key that `secret.key` does not hold.
-    #[error(
-        "encrypted with key {0:?}, which is not in secret.key: restore that line of the file"
-    )]
+    #[error("encrypted with key {0:?}, which is not in secret.key: restore that line of the file")]
     UnknownKey(String),
     /// It was changed, or belongs to another place.
     #[error("the encrypted secret is damaged or was copied from another resource")]

@@ -263,7 +263,8 @@ fn what_broke_off_or_is_damaged_is_refused_or_told() {
 fn an_ogg_file_that_broke_off_is_told_from_a_whole_one_to_the_byte() {
     let (_, file) = SPEECH[1];
     let last = file.windows(4).rposition(|four| four == b"OggS").unwrap();
-    for (length, found) in [(last, "a page without that flag"), (file.len() - 1, "a partial page")] {
+    for (length, found) in [(last, "a page without that flag"), (file.len() - 1, "a partial page")]
+    {
         let error = taken(&file[..length]).unwrap_err();
         assert_eq!(
             error.to_string(),

@@ -45,7 +45,9 @@ pub struct CampaignContents {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FillError {
     /// A brace without its partner, or nothing between two.
-    #[error("contents[{index}].content: expected a variable name between the braces, such as {{name}}")]
+    #[error(
+        "contents[{index}].content: expected a variable name between the braces, such as {{name}}"
+    )]
     BadPlace {
         /// Which item, from 0.
         index: usize,

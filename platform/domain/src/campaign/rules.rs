@@ -102,7 +102,10 @@ impl Rules {
             }
             let field = format!("retries[{index}].afterMin");
             if !(1..=MOST_RETRIES).contains(&rule.after_min.len()) {
-                return Err(problem(field, format!("expected 1 to {MOST_RETRIES} retry intervals")));
+                return Err(problem(
+                    field,
+                    format!("expected 1 to {MOST_RETRIES} retry intervals"),
+                ));
             }
             if rule.after_min.iter().any(|pause| !(1..=LONGEST_PAUSE_MIN).contains(pause)) {
                 let said = format!("expected retry intervals of 1 to {LONGEST_PAUSE_MIN} minutes");

@@ -35,9 +35,7 @@ fn kind(kind: EndKind) -> Words {
         EndKind::NoCommonMedia => ("没有双方都支持的编码", "no common codec"),
         EndKind::Unreachable => ("无法连接线路", "trunk unreachable"),
         EndKind::ConnectionLost => ("与线路的连接中断", "trunk connection lost"),
-        EndKind::SessionExpired => {
-            ("会话过期，对端已失联", "session timer expired")
-        }
+        EndKind::SessionExpired => ("会话过期，对端已失联", "session timer expired"),
         EndKind::Refused => ("未获放行，未拨号", "blocked before dialling"),
         EndKind::RemoteCancel => ("主叫在接听前挂机", "the caller hung up before answer"),
         EndKind::NoRoom => ("平台繁忙，未拨号", "platform overloaded, not dialled"),

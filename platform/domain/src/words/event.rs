@@ -72,9 +72,10 @@ pub fn title(body: &EventBody) -> Words {
             Words::new(format!("振铃（{code}）{zh}"), format!("ringing ({code}){en}"))
         }
         EventBody::Answered => Words::new("已接听", "answered"),
-        EventBody::AnswerCrossedCancel => {
-            Words::new("接听与取消交叉，不计为接听", "answered during cancellation, counted as unanswered")
-        }
+        EventBody::AnswerCrossedCancel => Words::new(
+            "接听与取消交叉，不计为接听",
+            "answered during cancellation, counted as unanswered",
+        ),
         EventBody::PlayStarted { play, what, replay } => {
             let (zh, en) = match (what, replay) {
                 (Segment::FinishVoice, _) => ("确认语音", "confirmation prompt"),
@@ -125,18 +126,15 @@ pub fn title(body: &EventBody) -> Words {
             let (zh, en) = voice(*what);
             Words::new(format!("{zh}无法播放"), format!("{en} cannot be played"))
         }
-        EventBody::EarlyAudio { .. } => {
-            Words::new("透传对端早期媒体", "relaying early media")
-        }
+        EventBody::EarlyAudio { .. } => Words::new("透传对端早期媒体", "relaying early media"),
         EventBody::Connected { parties } => {
             let count = parties.len();
             Words::new(format!("{count} 方通话"), format!("{count} parties connected"))
         }
         EventBody::Parted => Words::new("暂停桥接", "bridge suspended"),
-        EventBody::MediaLost { silent_ms } => Words::new(
-            format!("{silent_ms} 毫秒无媒体流"),
-            format!("no media for {silent_ms} ms"),
-        ),
+        EventBody::MediaLost { silent_ms } => {
+            Words::new(format!("{silent_ms} 毫秒无媒体流"), format!("no media for {silent_ms} ms"))
+        }
         EventBody::NoMedia => Words::new(
             "接通后未收到任何媒体流，通话可能无声",
             "no media arrived after the answer; the call may have been silent",

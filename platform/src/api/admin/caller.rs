@@ -191,9 +191,9 @@ impl<'a> ApiExtractor<'a> for OperatorCaller {
     ) -> Result<Self> {
         let operator = match shown(request).await {
             Ok(Shown::Operator(operator)) => Ok(operator),
-            Ok(Shown::User(user)) => user.operator().ok_or(
-                "requires a platform operator: account roles lack the scope platform:apply",
-            ),
+            Ok(Shown::User(user)) => user
+                .operator()
+                .ok_or("requires a platform operator: account roles lack the scope platform:apply"),
             Ok(Shown::Tenant(_)) => Err(
                 "requires the operator token: account credentials lack the scope platform:apply",
             ),

@@ -24,8 +24,8 @@ use super::once::{OnceAnswer, keyed};
 use super::query::{page, shown};
 use crate::api::download::DownloadAnswer;
 use crate::api::idempotency_key::IdempotencyKey;
-use crate::api::tags::Tags;
 use crate::api::language::localized;
+use crate::api::tags::Tags;
 
 /// An export of call detail records.
 #[derive(Debug, Object)]

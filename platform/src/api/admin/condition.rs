@@ -28,7 +28,9 @@ pub(super) fn condition(
             })?;
             Ok(Condition::Version(version))
         }
-        (Some(found), Some(_)) => Err(wrong("If-Match", "only one of If-Match and If-None-Match", found)),
+        (Some(found), Some(_)) => {
+            Err(wrong("If-Match", "only one of If-Match and If-None-Match", found))
+        }
     }
 }
 

@@ -17,8 +17,8 @@ use super::caller::Caller;
 use super::once::{OnceAnswer, keyed};
 use super::query::{page, range, shown};
 use crate::api::idempotency_key::IdempotencyKey;
-use crate::api::tags::Tags;
 use crate::api::language::localized;
+use crate::api::tags::Tags;
 
 /// A callback and its delivery status.
 #[derive(Debug, Object)]

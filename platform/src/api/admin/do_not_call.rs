@@ -17,8 +17,8 @@ use super::caller::Caller;
 use super::csv_body::CsvBody;
 use super::list_preview::{ListPreview, RejectedLine};
 use super::query::{page, shown};
-use crate::api::tags::Tags;
 use crate::api::language::localized;
+use crate::api::tags::Tags;
 
 /// The number to add to the do-not-call list.
 #[derive(Debug, Object)]
@@ -95,7 +95,9 @@ impl From<Uploaded> for UploadedDoNotCall {
             known: uploaded.known,
             duplicates: uploaded.duplicates,
             rejected: uploaded.rejected,
-            reasons: reasons.map(|(line, reason)| RejectedLine { line, reason: localized(reason) }).collect(),
+            reasons: reasons
+                .map(|(line, reason)| RejectedLine { line, reason: localized(reason) })
+                .collect(),
         }
     }
 }

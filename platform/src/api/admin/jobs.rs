@@ -14,8 +14,8 @@ use yunling_workers::page::{self, Queue};
 use super::Problem;
 use super::caller::OperatorCaller;
 use super::query::{page, shown};
-use crate::api::tags::Tags;
 use crate::api::language::localized;
+use crate::api::tags::Tags;
 
 /// A background job queue, across all nodes.
 #[derive(Debug, Object)]

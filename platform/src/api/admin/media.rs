@@ -18,8 +18,8 @@ use super::audio_body::AudioBody;
 use super::caller::Caller;
 use super::condition::condition;
 use super::query::{page, shown};
-use crate::api::tags::Tags;
 use crate::api::language::localized;
+use crate::api::tags::Tags;
 
 /// An audio file in a media library.
 #[derive(Debug, Object)]

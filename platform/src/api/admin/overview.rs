@@ -17,8 +17,8 @@ use super::Problem;
 use super::bilingual::Bilingual;
 use super::caller::Caller;
 use super::query::shown;
-use crate::api::tags::Tags;
 use crate::api::language::localized;
+use crate::api::tags::Tags;
 
 /// Hours shown where nothing is said.
 const HOURS: u32 = 24;

@@ -14,8 +14,8 @@ use yunling_domain::Lang;
 
 use super::Problem;
 use super::caller::Caller;
-use crate::api::tags::Tags;
 use crate::api::language::localized;
+use crate::api::tags::Tags;
 
 /// The effective limits and defaults.
 #[derive(Debug, Object)]

@@ -26,11 +26,7 @@ pub(super) fn range(since: Option<&str>, until: Option<&str>) -> Result<TimeRang
     if let (Some(from), Some(to)) = (range.from, range.to)
         && from > to
     {
-        return Err(AppError::field(
-            BAD_PARAMETER,
-            "until",
-            "expected a time at or after since",
-        ));
+        return Err(AppError::field(BAD_PARAMETER, "until", "expected a time at or after since"));
     }
     Ok(range)
 }

@@ -12,9 +12,9 @@ use yunling_store::recordings::{Recording as Stored, RecordingFilter, RecordingS
 use super::Problem;
 use super::caller::Caller;
 use super::query::{page, range, shown};
+use crate::api::language::localized;
 use crate::api::sound::SoundAnswer;
 use crate::api::tags::Tags;
-use crate::api::language::localized;
 
 /// A recording.
 #[derive(Debug, Object)]

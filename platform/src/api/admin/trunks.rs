@@ -18,8 +18,8 @@ use super::Problem;
 use super::caller::OperatorCaller;
 use super::conversations::MessageDirection;
 use super::query::shown;
-use crate::api::tags::Tags;
 use crate::api::language::localized;
+use crate::api::tags::Tags;
 
 /// A failure's kinds that are shown, the most frequent ones.
 const TOP_FAILURES: usize = 10;

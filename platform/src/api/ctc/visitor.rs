@@ -125,8 +125,9 @@ impl Known {
     pub(super) fn refuse_pages(&self) -> Result<(), AppError> {
         match self.page {
             None => Ok(()),
-            Some(_) => Err(AppError::new(SCOPE_MISSING)
-                .with_detail("a browser token can place, cancel and read calls, but cannot add a party")),
+            Some(_) => Err(AppError::new(SCOPE_MISSING).with_detail(
+                "a browser token can place, cancel and read calls, but cannot add a party",
+            )),
         }
     }
 }

@@ -86,7 +86,8 @@ async fn problem_titles_follow_accept_language() {
 #[tokio::test]
 async fn details_follow_accept_language_and_fixed_messages_do_not() {
     let world = World::open().await;
-    for (wanted, detail) in [("zh", "地址不能包含 %00"), ("en", "the URL must not contain %00")] {
+    for (wanted, detail) in [("zh", "地址不能包含 %00"), ("en", "the URL must not contain %00")]
+    {
         let headers = [("accept-language", wanted.as_bytes())];
         let got = world.send(Method::GET, "/api/v1/calls?to=%00", &headers, Vec::new()).await;
         assert_eq!(got.body["detail"], detail);

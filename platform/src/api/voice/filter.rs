@@ -86,11 +86,7 @@ pub(in crate::api) fn stamp(
         return Ok(None);
     };
     let wrong = || {
-        AppError::field(
-            BAD_PARAMETER,
-            field,
-            "expected a valid time as 14 digits, YYYYMMDDHHmmss",
-        )
+        AppError::field(BAD_PARAMETER, field, "expected a valid time as 14 digits, YYYYMMDDHHmmss")
     };
     let all_digits = text.len() == 14 && text.bytes().all(|byte| byte.is_ascii_digit());
     let local = NaiveDateTime::parse_from_str(&text, "%Y%m%d%H%M%S")

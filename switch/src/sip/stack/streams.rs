@@ -317,7 +317,9 @@ impl Streams {
     ) -> Result<Link, Unreachable> {
         match self.link(target) {
             Some(link) => write(link, bytes, target).await,
-            None => Err(Unreachable::Network(target.address, "the connection is closed".to_owned())),
+            None => {
+                Err(Unreachable::Network(target.address, "the connection is closed".to_owned()))
+            }
         }
     }
 

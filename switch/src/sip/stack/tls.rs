@@ -235,11 +235,11 @@ impl Failure {
             CertificateError::UnknownIssuer => {
                 ("authority", "is signed by an untrusted authority".to_owned())
             }
-            CertificateError::BadSignature => {
-                ("authority", "has an invalid signature".to_owned())
-            }
+            CertificateError::BadSignature => ("authority", "has an invalid signature".to_owned()),
             CertificateError::Other(OtherError(other)) => match fingerprint(other.as_ref()) {
-                Some(found) => ("fingerprint", format!("does not match the pinned fingerprint: found {found}")),
+                Some(found) => {
+                    ("fingerprint", format!("does not match the pinned fingerprint: found {found}"))
+                }
                 None => ("certificate", format!("cannot be accepted: {other}")),
             },
             other => ("certificate", format!("cannot be accepted: {other}")),
@@ -325,10 +325,7 @@ mod tests {
                 "is for a.example and 2 others, expected sip.example".to_owned(),
             ),
             (presented(&[]), "is for no name, expected sip.example".to_owned()),
-            (
-                CertificateError::UnknownIssuer,
-                "is signed by an untrusted authority".to_owned(),
-            ),
+            (CertificateError::UnknownIssuer, "is signed by an untrusted authority".to_owned()),
             (
                 CertificateError::Other(OtherError(Arc::new(pinned))),
                 format!("does not match the pinned fingerprint: found {}", "0".repeat(64)),

@@ -245,10 +245,7 @@ async fn a_leg_that_lives_is_not_dialled_again() {
     rig.until("Ended EngineFault").await;
     rig.hang_up(HangUpWhy::Requested);
     rig.until("Ended Cancelled").await;
-    rig.assert_ladder(&[
-        "Ended EngineFault \"the leg is already active\"",
-        "Ended Cancelled",
-    ]);
+    rig.assert_ladder(&["Ended EngineFault \"the leg is already active\"", "Ended Cancelled"]);
     // Draining takes no more.
     assert!(rig.switch.drain(Duration::from_secs(1)).await);
     let again = yunling_switch_contract::Command::Dial(Box::new(rig.dial_command(peer)));

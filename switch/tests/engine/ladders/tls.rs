@@ -103,10 +103,13 @@ async fn who_is_not_believed_is_told_of_with_what_was_expected() {
         (
             &good,
             TlsTrust::Authorities(other.pem()),
-            "the trunk's certificate is signed by an untrusted authority"
-                .into(),
+            "the trunk's certificate is signed by an untrusted authority".into(),
         ),
-        (&good, TlsTrust::System, "the trunk's certificate is signed by an untrusted authority".into()),
+        (
+            &good,
+            TlsTrust::System,
+            "the trunk's certificate is signed by an untrusted authority".into(),
+        ),
         (
             &expired,
             TlsTrust::Authorities(expired.pem()),

@@ -17,9 +17,10 @@ pub async fn end(app: &App, signed_in: &SignedIn, id: &str) -> Result<(), AppErr
     let now = app.clock().now();
     let user = &signed_in.user;
     let own = sessions::list(app.store().reader(), &user.account, &user.email, now).await?;
-    let session = own.into_iter().find(|session| session.id == id).ok_or_else(|| {
-        AppError::new(NOT_FOUND).with_detail("active session not found")
-    })?;
+    let session = own
+        .into_iter()
+        .find(|session| session.id == id)
+        .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("active session not found"))?;
     write(app, session, &signed_in.who(), json!({})).await?;
     Ok(())
 }

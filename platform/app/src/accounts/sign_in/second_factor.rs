@@ -77,8 +77,9 @@ pub async fn confirm(app: &App, signed_in: &SignedIn, code: &str) -> Result<Vec<
     })?;
     take_try(app, user)?;
     let secret = opened(app, user, &pending)?;
-    let step = totp::step_of(&secret, code, 0, app.clock().now())
-        .ok_or_else(|| AppError::field(SIGN_IN_REFUSED, "code", "the verification code is incorrect or expired"))?;
+    let step = totp::step_of(&secret, code, 0, app.clock().now()).ok_or_else(|| {
+        AppError::field(SIGN_IN_REFUSED, "code", "the verification code is incorrect or expired")
+    })?;
     let codes: Vec<String> = (0..RECOVERY_CODES).map(|_| recovery_code(app)).collect();
     let recovery = codes.iter().map(|code| hash(app, code)).collect();
     let who = signed_in.who().to_string();

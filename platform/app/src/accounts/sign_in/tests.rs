@@ -223,7 +223,10 @@ async fn sub_accounts_have_one_level_and_operators_stand_apart() {
     let cases = [
         ("accounts: [{ sid: a, parent: nowhere }]", "not found"),
         ("accounts: [{ sid: a, parent: a }]", "cannot be nested"),
-        ("accounts: [{ sid: a }, { sid: b, parent: a }, { sid: c, parent: b }]", "cannot be nested"),
+        (
+            "accounts: [{ sid: a }, { sid: b, parent: a }, { sid: c, parent: b }]",
+            "cannot be nested",
+        ),
     ];
     for (text, said) in cases {
         let error = world.apply(text).await.unwrap_err().to_string();

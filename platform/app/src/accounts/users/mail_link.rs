@@ -60,8 +60,10 @@ fn letter(
             )
         }
         (Purpose::Invitation, Lang::En) => {
-            let who =
-                by.map_or_else(|| "You have been invited".to_owned(), |by| format!("{by} has invited you"));
+            let who = by.map_or_else(
+                || "You have been invited".to_owned(),
+                |by| format!("{by} has invited you"),
+            );
             (
                 format!("Invitation to Yunling: {name}"),
                 format!(

@@ -15,8 +15,7 @@ use yunling_store::invitations::Invitation;
 /// `BAD_PARAMETER`: no account has operators; `SCOPE_MISSING`: the role has more.
 pub(super) fn may_give(scopes: &Scopes, role: Role) -> Result<(), AppError> {
     if role == Role::Operator {
-        let detail =
-            "the operator role is not available in an account: expected owner, admin, analyst, supervisor or agent";
+        let detail = "the operator role is not available in an account: expected owner, admin, analyst, supervisor or agent";
         return Err(AppError::field(BAD_PARAMETER, "role", detail));
     }
     if scopes.cover(&role.scopes()) {

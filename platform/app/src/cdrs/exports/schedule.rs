@@ -85,7 +85,8 @@ async fn store<S: ScopeKind>(
         .next_after(zone, now)
         .ok_or_else(|| bad_cron("expected a schedule that runs within eight years".to_owned()))?;
     if export_schedules::count(app.store().reader(), &account).await? >= MAX_SCHEDULES {
-        let detail = format!("the account has reached its limit of {MAX_SCHEDULES} export schedules");
+        let detail =
+            format!("the account has reached its limit of {MAX_SCHEDULES} export schedules");
         return Err(AppError::new(TOO_MANY_EXPORTS).with_detail(detail));
     }
     let sight = order.sight(caller);

@@ -114,7 +114,10 @@ fn within_its_token(request: &ClickRequest, page: &Page) -> Result<ClickRequest,
     let mut request = request.clone();
     for (field, given) in [("statusUrl", &request.status_url), ("cdrUrl", &request.cdr_url)] {
         if *given != FieldText::Absent {
-            return Err(bad(field, "not allowed with a browser token: the application's setting is used"));
+            return Err(bad(
+                field,
+                "not allowed with a browser token: the application's setting is used",
+            ));
         }
     }
     if let Some(fixed) = &page.caller {

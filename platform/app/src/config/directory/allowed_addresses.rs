@@ -35,8 +35,7 @@ impl AllowedAddresses {
         let allowed = Self::read(texts)?;
         let minter = minter.and_then(|minter| directory.credential_named(minter));
         if minter.is_some_and(|minter| !minter.allowed_addresses.cover(&allowed)) {
-            let detail =
-                "expected ranges within the current API key's own allowed addresses";
+            let detail = "expected ranges within the current API key's own allowed addresses";
             return Err(AppError::field(ADDRESS_NOT_ALLOWED, FIELD, detail));
         }
         Ok(allowed)

@@ -67,10 +67,7 @@ impl Document for CallerIdPoolDoc {
             return vec![wrong("numbers", "expected at least one caller ID")];
         }
         let twice = twice(&self.numbers);
-        twice
-            .map(|one| wrong("numbers", format!("{one} is listed twice")))
-            .into_iter()
-            .collect()
+        twice.map(|one| wrong("numbers", format!("{one} is listed twice"))).into_iter().collect()
     }
 
     fn references(&self) -> Vec<Reference> {

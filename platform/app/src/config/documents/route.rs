@@ -28,10 +28,7 @@ impl Document for RouteDoc {
             return vec![wrong("trunks", "expected at least one trunk")];
         }
         let twice = twice(&self.trunks);
-        twice
-            .map(|name| wrong("trunks", format!("{name} is listed twice")))
-            .into_iter()
-            .collect()
+        twice.map(|name| wrong("trunks", format!("{name} is listed twice"))).into_iter().collect()
     }
 
     fn references(&self) -> Vec<Reference> {

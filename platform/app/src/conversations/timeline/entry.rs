@@ -44,9 +44,7 @@ impl Entry {
         let (zh, en) = match stopped {
             None => ("会话已结束", "conversation ended"),
             Some(Stopped::TokenExpired) => ("令牌已过期", "the token expired"),
-            Some(Stopped::CredentialRevoked) => {
-                ("凭证已失效", "the credential is no longer valid")
-            }
+            Some(Stopped::CredentialRevoked) => ("凭证已失效", "the credential is no longer valid"),
         };
         Self {
             seq: u32::MAX,

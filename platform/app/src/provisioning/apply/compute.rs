@@ -129,8 +129,9 @@ fn step(
         && !options.force
     {
         step.action = Action::Conflict;
-        step.notes
-            .push(format!("managed by {other}: remove it there first, or use --force to take it over"));
+        step.notes.push(format!(
+            "managed by {other}: remove it there first, or use --force to take it over"
+        ));
         return step;
     }
     let (none, no_applied) = (Fields::new(), Applied::default());

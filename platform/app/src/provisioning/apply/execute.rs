@@ -36,9 +36,7 @@ pub enum ApplyError {
     )]
     TokenUsed,
     /// The configuration is being changed by somebody else all the time.
-    #[error(
-        "nothing was applied: the configuration changed concurrently {MOST_TRIES} times"
-    )]
+    #[error("nothing was applied: the configuration changed concurrently {MOST_TRIES} times")]
     Moving,
     /// The database.
     #[error("nothing was applied: {0}")]
@@ -141,13 +139,15 @@ async fn encode_media(app: &App, plan: &mut Plan) -> Result<(), StoreError> {
         if media_blobs::exists(app.store().reader(), &stored_name).await? {
             continue;
         }
-        let outcome = match put.blob.clone() {
-            Some(bytes) => {
-                let imported = media::import(app, bytes, doc.level()).await;
-                imported.map_err(|error| error.to_string())
-            }
-            None => Err("the file's content is required because it has not been uploaded yet".to_owned()),
-        };
+        let outcome =
+            match put.blob.clone() {
+                Some(bytes) => {
+                    let imported = media::import(app, bytes, doc.level()).await;
+                    imported.map_err(|error| error.to_string())
+                }
+                None => Err("the file's content is required because it has not been uploaded yet"
+                    .to_owned()),
+            };
         match outcome {
             Ok((blob, report)) => {
                 put.media = Some((stored_name, blob));

@@ -201,9 +201,7 @@ impl Reader {
     /// it, or nobody ever did.
     fn not_found(&self, kind: ResourceKind, key: &str) -> AppError {
         let detail = match self.area {
-            Area::SubAccounts => format!(
-                "sub-account {key:?} not found; a sid cannot be reused"
-            ),
+            Area::SubAccounts => format!("sub-account {key:?} not found; a sid cannot be reused"),
             Area::Platform | Area::Account | Area::Users | Area::Media => {
                 format!("{kind} {key:?} not found")
             }

@@ -31,6 +31,7 @@ pub(super) async fn find(app: &App, sent: &mut Resource) -> Result<Option<Place>
 }
 
 fn unknown() -> AppError {
-    let detail = "no audio file has this hash: upload it to the media library, or use `yunling apply`";
+    let detail =
+        "no audio file has this hash: upload it to the media library, or use `yunling apply`";
     AppError::field(BAD_PARAMETER, "sha256", detail)
 }

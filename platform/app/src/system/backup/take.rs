@@ -76,9 +76,9 @@ pub async fn take(
         let source = Source { copy, data_dir, sqlite, scratch };
         write(source, &wanted, manifest, &progress)
     });
-    written.await.map_err(|panic| {
-        BackupError::Damaged(format!("the archive writer panicked: {panic}"))
-    })?
+    written
+        .await
+        .map_err(|panic| BackupError::Damaged(format!("the archive writer panicked: {panic}")))?
 }
 
 /// What is archived.

@@ -42,8 +42,8 @@ use super::query::page;
 use super::spelling::SpellChecked;
 use super::url_warnings;
 use crate::api::idempotency_key::IdempotencyKey;
-use crate::api::tags::Tags;
 use crate::api::language::request_language;
+use crate::api::tags::Tags;
 
 /// The numbers of one page where nothing is said.
 const USUAL_PAGE: u32 = 50;

@@ -20,8 +20,8 @@ use super::body::JsonBody;
 use super::caller::Caller;
 use super::condition::condition;
 use super::query::{instant, shown};
-use crate::api::tags::Tags;
 use crate::api::language::localized;
+use crate::api::tags::Tags;
 
 /// Room for the largest document that can be saved, and the inputs.
 const BODY_BYTES: usize = 320 * 1024;
@@ -154,8 +154,10 @@ impl FlowsApi {
     ) -> Result<Json<FlowValidation>, Problem> {
         let problems =
             ivr::validate(&app, &caller.0, Value::from_iter(body.0.document)).await?.into_iter();
-        let problems =
-            problems.map(|ivr::Problem { field, message }| FlowProblem { field, message: localized(message) });
+        let problems = problems.map(|ivr::Problem { field, message }| FlowProblem {
+            field,
+            message: localized(message),
+        });
         Ok(Json(FlowValidation { problems: problems.collect() }))
     }
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use crate::api::language::localized;
 use poem_openapi::Object;
 use serde_json::Value;
 use yunling_app::ivr::simulator::{Event, Input, Simulation};
-use crate::api::language::localized;
 
 /// A call to simulate. Give either `flow` or `document`.
 #[derive(Debug, Object)]
@@ -118,7 +118,11 @@ impl From<Event> for FlowEvent {
             flow: event.flow.to_string(),
             step: event.step.to_string(),
             // Other details are keys and names.
-            detail: if event.kind == "ask_failed" { event.detail.map(localized) } else { event.detail },
+            detail: if event.kind == "ask_failed" {
+                event.detail.map(localized)
+            } else {
+                event.detail
+            },
             say,
         }
     }

@@ -349,7 +349,8 @@ impl Call {
             420 if self.invite.reliable == ReliableProvisionals::Required
                 && options::names(response.headers("Unsupported"), options::RELIABLE) =>
             {
-                let why = "does not support reliable provisional responses, which its settings require";
+                let why =
+                    "does not support reliable provisional responses, which its settings require";
                 Err(Some(why.to_owned()))
             }
             _ => Err(None),
