@@ -35,9 +35,9 @@ pub async fn prepare(
     source: UrlSource,
 ) -> Result<TestEvent, AppError> {
     let (account, directory) = (caller.account(), app.directory());
-    let application = directory.application(account, id).ok_or_else(|| {
-        AppError::new(NOT_FOUND).with_detail("the account has no such application")
-    })?;
+    let application = directory
+        .application(account, id)
+        .ok_or_else(|| AppError::new(NOT_FOUND).with_detail("application not found"))?;
     let field = source.as_str();
     let url = urls::of_application(application, source).ok_or_else(|| {
         AppError::field(BAD_PARAMETER, "target", format!("the application has no {field}"))

@@ -27,7 +27,7 @@ pub async fn hang_up(
     let account = caller.account();
     let rows = attempts::of_live_conversation(app.store().reader(), account, conversation).await?;
     let Some(first) = rows.first() else {
-        let detail = format!("the account has no conversation {conversation}");
+        let detail = format!("conversation {conversation} not found");
         let ended = read_story(app, account, conversation).await?;
         return ended.map(drop).ok_or_else(|| AppError::new(NOT_FOUND).with_detail(detail));
     };
