@@ -208,6 +208,11 @@ pub fn preview_media(appid: &str, media_name: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/applications/{}/media/{}/preview.wav", part(appid), part(media_name)))
 }
 
+/// Send a test event
+pub fn send_test_event(appid: &str, body: &TestEventRequest) -> Request<TestEventResult> {
+    Request::new("POST", format!("/api/v1/applications/{}/test-event", part(appid))).json(body)
+}
+
 /// Retire the old signing secret
 pub fn retire_webhook_secret(appid: &str) -> Request<()> {
     Request::new("POST", format!("/api/v1/applications/{}/webhook-secret/retire", part(appid)))
@@ -231,6 +236,11 @@ pub fn apply(body: &ApplyRequest) -> Request<ApplyAnswer> {
 /// List audit log entries
 pub fn list_audit() -> Request<AuditPage> {
     Request::new("GET", "/api/v1/audit".to_owned())
+}
+
+/// Read a file of numbers for a batch
+pub fn preview_batch_numbers() -> Request<ListPreview> {
+    Request::new("POST", "/api/v1/batch-numbers/preview".to_owned())
 }
 
 /// List batches
@@ -398,6 +408,11 @@ pub fn plan_campaign(campaign_id: &str) -> Request<CampaignPlan> {
     Request::new("GET", format!("/api/v1/campaigns/{}/plan", part(campaign_id)))
 }
 
+/// Play a campaign's message
+pub fn preview_campaign_message(campaign_id: &str, body: &CampaignSample) -> Request<Raw> {
+    Request::new("POST", format!("/api/v1/campaigns/{}/preview.wav", part(campaign_id))).json(body)
+}
+
 /// Download rejected rows
 pub fn download_campaign_rejected(campaign_id: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/campaigns/{}/rejected.csv", part(campaign_id)))
@@ -491,6 +506,11 @@ pub fn get_conversation(conversation_id: &str) -> Request<Conversation> {
 /// Stream a conversation's timeline
 pub fn follow_timeline(conversation_id: &str) -> Request<Raw> {
     Request::new("GET", format!("/api/v1/conversations/{}/events", part(conversation_id)))
+}
+
+/// Hang up a conversation
+pub fn hang_up_conversation(conversation_id: &str) -> Request<()> {
+    Request::new("POST", format!("/api/v1/conversations/{}/hang-up", part(conversation_id)))
 }
 
 /// Get a conversation's SIP trace
@@ -986,6 +1006,11 @@ pub fn drain_trunk(name: &str) -> Request<Trunk> {
 /// Resume a trunk
 pub fn resume_trunk(name: &str) -> Request<Trunk> {
     Request::new("POST", format!("/api/v1/trunks/{}/resume", part(name)))
+}
+
+/// Get monthly usage
+pub fn get_usage() -> Request<MonthlyUsage> {
+    Request::new("GET", "/api/v1/usage".to_owned())
 }
 
 /// List user documents

@@ -96,6 +96,9 @@ pub struct AccountWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: AccountResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// Adds a third party to a two-party conversation.
@@ -394,6 +397,9 @@ pub struct AgentWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: AgentResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// An announcement for waiting callers. `{position}` is their position, and `{wait_min}` is the wait in minutes, estimated from recent calls.
@@ -516,6 +522,18 @@ pub struct ApplicationResources {
     pub resources: Vec<ApplicationResource>,
 }
 
+/// The usage of one application.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ApplicationUsage {
+    /// The appid. Empty if unknown.
+    pub application: String,
+    /// The application's name. Absent if it was deleted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    pub usage: UsageCounts,
+}
+
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct ApplicationWritten {
@@ -523,6 +541,9 @@ pub struct ApplicationWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: ApplicationResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// The changes made or, with `plan`, the changes that would be made.
@@ -983,6 +1004,9 @@ pub struct CallDetailRecord {
     /// The confirmation key that was pressed.
     #[serde(rename = "inputKey")]
     pub input_key: String,
+    /// Not included in callbacks or JSON Lines exports.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outcome: Option<CdrOutcome>,
     /// For a notification or verification code: `1` for a ring timeout, `2` for any other failure.
     pub reason: String,
     /// The recording's duration, in seconds.
@@ -1095,6 +1119,17 @@ impl CallType {
             Self::Queue => "queue",
         }
     }
+}
+
+/// The usage of one call type.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CallTypeUsage {
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. Empty if
+    /// unknown.
+    #[serde(rename = "callType")]
+    pub call_type: String,
+    pub usage: UsageCounts,
 }
 
 /// A delivery attempt.
@@ -1232,6 +1267,9 @@ pub struct CallerIdPoolWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: CallerIdPoolResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -1279,6 +1317,9 @@ pub struct CallerIdWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: CallerIdResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// A time range on given days of the week.
@@ -1335,7 +1376,8 @@ pub struct Campaign {
     /// While the state is `loading`: how many numbers of the incoming list are stored so far.
     #[serde(rename = "storedNumbers", skip_serializing_if = "Option::is_none")]
     pub stored_numbers: Option<u32>,
-    /// After a create or update: the unknown fields that were ignored, at most 50.
+    /// After a create or update: the unknown fields that were ignored, at most 50, and the callback
+    /// URLs that this server blocks.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub warnings: Option<Vec<String>>,
 }
@@ -1453,6 +1495,54 @@ pub struct CampaignNumberPage {
     pub numbers: Vec<CampaignNumber>,
 }
 
+/// The state of a number that is not done, or the outcome of one that is.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CampaignNumberStatus {
+    #[default]
+    #[serde(rename = "waiting")]
+    Waiting,
+    #[serde(rename = "out")]
+    Out,
+    #[serde(rename = "confirmed")]
+    Confirmed,
+    #[serde(rename = "answered")]
+    Answered,
+    #[serde(rename = "busy")]
+    Busy,
+    #[serde(rename = "no_answer")]
+    NoAnswer,
+    #[serde(rename = "declined")]
+    Declined,
+    #[serde(rename = "no_such_number")]
+    NoSuchNumber,
+    #[serde(rename = "failed")]
+    Failed,
+    #[serde(rename = "refused")]
+    Refused,
+    #[serde(rename = "cancelled")]
+    Cancelled,
+}
+
+impl CampaignNumberStatus {
+    pub const ALL: &[Self] = &[Self::Waiting, Self::Out, Self::Confirmed, Self::Answered, Self::Busy, Self::NoAnswer, Self::Declined, Self::NoSuchNumber, Self::Failed, Self::Refused, Self::Cancelled];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Waiting => "waiting",
+            Self::Out => "out",
+            Self::Confirmed => "confirmed",
+            Self::Answered => "answered",
+            Self::Busy => "busy",
+            Self::NoAnswer => "no_answer",
+            Self::Declined => "declined",
+            Self::NoSuchNumber => "no_such_number",
+            Self::Failed => "failed",
+            Self::Refused => "refused",
+            Self::Cancelled => "cancelled",
+        }
+    }
+}
+
 /// A page of campaigns.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -1519,6 +1609,15 @@ pub struct CampaignRetry {
     /// Whether the retry uses a different caller ID.
     #[serde(rename = "otherCallerId", skip_serializing_if = "Option::is_none")]
     pub other_caller_id: Option<bool>,
+}
+
+/// Sample values for a campaign's message.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CampaignSample {
+    /// A value for each `{name}` in the contents.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub variables: Option<std::collections::BTreeMap<String, String>>,
 }
 
 /// A campaign's progress.
@@ -1618,6 +1717,12 @@ pub struct CdrConditions {
     /// Filter by any leg's caller ID, in any format.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
+    /// Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller.
+    #[serde(rename = "fromSuffix", skip_serializing_if = "Option::is_none")]
+    pub from_suffix: Option<String>,
+    /// Filter by outcome.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outcome: Option<CdrOutcome>,
     /// Filter by any leg's queue name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue: Option<String>,
@@ -1634,12 +1739,18 @@ pub struct CdrConditions {
     /// click-to-call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
+    /// Filter by the last 4 to 15 digits of any leg's called number.
+    #[serde(rename = "toSuffix", skip_serializing_if = "Option::is_none")]
+    pub to_suffix: Option<String>,
     /// Filter by any leg's last trunk.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub trunk: Option<String>,
     /// Started before this time (RFC 3339).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<String>,
+    /// Filter by exact user data.
+    #[serde(rename = "userData", skip_serializing_if = "Option::is_none")]
+    pub user_data: Option<String>,
 }
 
 /// An export of call detail records.
@@ -1663,6 +1774,8 @@ pub struct CdrExport {
     pub finished_at: Option<String>,
     pub format: CdrExportFormat,
     pub id: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub language: Option<CdrExportLanguage>,
     /// The application whose `cdr_url` is notified when the export is ready or fails.
     #[serde(rename = "notifyApplication", skip_serializing_if = "Option::is_none")]
     pub notify_application: Option<String>,
@@ -1711,6 +1824,28 @@ impl CdrExportFormat {
     }
 }
 
+/// The language of a localised `csv` or `xlsx` export. It has translated headers and outcomes, readable
+/// times and a dated file name. Without a language, the columns are the API's fields.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CdrExportLanguage {
+    #[default]
+    #[serde(rename = "zh")]
+    Zh,
+    #[serde(rename = "en")]
+    En,
+}
+
+impl CdrExportLanguage {
+    pub const ALL: &[Self] = &[Self::Zh, Self::En];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Zh => "zh",
+            Self::En => "en",
+        }
+    }
+}
+
 /// The export to create.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -1723,6 +1858,8 @@ pub struct CdrExportOrder {
     pub date_cells: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub format: Option<CdrFileFormat>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub language: Option<CdrExportLanguage>,
     /// The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when the
     /// file is ready or fails. Also requires the `deliveries:resend` scope.
     #[serde(rename = "notifyApplication", skip_serializing_if = "Option::is_none")]
@@ -1758,6 +1895,8 @@ pub struct CdrExportSchedule {
     pub date_cells: Option<bool>,
     pub format: CdrExportFormat,
     pub id: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub language: Option<CdrExportLanguage>,
     /// The end of the period that the next export covers.
     #[serde(rename = "nextAt")]
     pub next_at: String,
@@ -1785,6 +1924,8 @@ pub struct CdrExportScheduleOrder {
     /// The output format. `push` also requires the `deliveries:resend` scope.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub format: Option<CdrExportFormat>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub language: Option<CdrExportLanguage>,
     /// The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when an
     /// export is ready or fails. Also requires the `deliveries:resend` scope.
     #[serde(rename = "notifyApplication", skip_serializing_if = "Option::is_none")]
@@ -1822,6 +1963,46 @@ impl CdrFileFormat {
             Self::Csv => "csv",
             Self::Jsonl => "jsonl",
             Self::Xlsx => "xlsx",
+        }
+    }
+}
+
+/// How a conversation turned out. `not_connected` means that one party was on the line and was never
+/// connected to the other.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CdrOutcome {
+    #[default]
+    #[serde(rename = "answered")]
+    Answered,
+    #[serde(rename = "no_answer")]
+    NoAnswer,
+    #[serde(rename = "busy")]
+    Busy,
+    #[serde(rename = "declined")]
+    Declined,
+    #[serde(rename = "no_such_number")]
+    NoSuchNumber,
+    #[serde(rename = "failed")]
+    Failed,
+    #[serde(rename = "not_dialled")]
+    NotDialled,
+    #[serde(rename = "not_connected")]
+    NotConnected,
+}
+
+impl CdrOutcome {
+    pub const ALL: &[Self] = &[Self::Answered, Self::NoAnswer, Self::Busy, Self::Declined, Self::NoSuchNumber, Self::Failed, Self::NotDialled, Self::NotConnected];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Answered => "answered",
+            Self::NoAnswer => "no_answer",
+            Self::Busy => "busy",
+            Self::Declined => "declined",
+            Self::NoSuchNumber => "no_such_number",
+            Self::Failed => "failed",
+            Self::NotDialled => "not_dialled",
+            Self::NotConnected => "not_connected",
         }
     }
 }
@@ -2339,6 +2520,15 @@ pub struct DatabaseStatus {
     pub kind: String,
 }
 
+/// The usage of one day.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct DayUsage {
+    /// The date, such as `2026-11-24`.
+    pub date: String,
+    pub usage: UsageCounts,
+}
+
 /// A job that was abandoned.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -2706,6 +2896,9 @@ pub struct FlowWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: FlowResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// A password reset request.
@@ -2807,6 +3000,9 @@ pub struct InboundNumberWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: InboundNumberResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// A pending invitation.
@@ -3011,6 +3207,9 @@ pub struct ListPreview {
     pub rejected: u64,
     /// The first 5 numbers.
     pub rows: Vec<PreviewRow>,
+    /// For a batch only: all valid numbers, separated by commas, to send as its `to`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
 }
 
 /// An active conversation.
@@ -3265,6 +3464,9 @@ pub struct MediaWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: MediaResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// Lets the caller choose an option by key. Keys are accepted during the prompt.
@@ -3328,6 +3530,24 @@ pub struct MintedSecret {
     pub kind: String,
     pub name: String,
     pub secret: String,
+}
+
+/// An account's usage in one calendar month.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct MonthlyUsage {
+    /// The applications that had calls.
+    pub applications: Vec<ApplicationUsage>,
+    /// The call types that occurred.
+    #[serde(rename = "callTypes")]
+    pub call_types: Vec<CallTypeUsage>,
+    /// Every day of the month, oldest first.
+    pub days: Vec<DayUsage>,
+    /// The month, such as `2026-11`.
+    pub month: String,
+    pub total: UsageCounts,
+    /// The account's time zone, which defines the days.
+    pub zone: String,
 }
 
 /// The API key to create.
@@ -3810,7 +4030,7 @@ pub struct PreviewRow {
 pub struct Problem {
     /// The stable error name.
     pub code: String,
-    /// What was wrong and what was expected.
+    /// What was wrong and what was expected, in the same language as `title`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub detail: Option<String>,
     /// The page that explains how to fix the error.
@@ -4136,6 +4356,9 @@ pub struct QueueWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: QueueResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// A recording.
@@ -4273,6 +4496,9 @@ pub struct ResourceChanges {
     pub changes: Vec<serde_json::Value>,
     /// Problems that must be fixed before any change can be applied.
     pub problems: Vec<String>,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// Suspends a caller ID when fewer than `below_percent` of its last `over_calls` calls were answered.
@@ -4405,6 +4631,9 @@ pub struct RouteWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: RouteResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// One item of a message, as in a notification's `contents`.
@@ -4474,6 +4703,9 @@ pub struct ScheduleWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: ScheduleResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// The type of scheduled work.
@@ -4780,6 +5012,84 @@ pub struct SystemStatus {
     pub nodes: Vec<NodeStatus>,
     /// This node's software version.
     pub version: String,
+}
+
+/// `delivered` for a 2xx response, `rejected` for any other response, `blocked` if `callbacks.allow`
+/// excludes the address, and `failed` if there was no response for another reason.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TestEventOutcome {
+    #[default]
+    #[serde(rename = "delivered")]
+    Delivered,
+    #[serde(rename = "rejected")]
+    Rejected,
+    #[serde(rename = "blocked")]
+    Blocked,
+    #[serde(rename = "failed")]
+    Failed,
+}
+
+impl TestEventOutcome {
+    pub const ALL: &[Self] = &[Self::Delivered, Self::Rejected, Self::Blocked, Self::Failed];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Delivered => "delivered",
+            Self::Rejected => "rejected",
+            Self::Blocked => "blocked",
+            Self::Failed => "failed",
+        }
+    }
+}
+
+/// The test event to send.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct TestEventRequest {
+    pub target: TestEventTarget,
+}
+
+/// A test event and the receiver's response.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct TestEventResult {
+    pub attempt: CallbackAttempt,
+    /// The signed request body.
+    pub body: String,
+    /// The `webhook-id`.
+    pub id: String,
+    pub outcome: TestEventOutcome,
+    pub url: String,
+}
+
+/// One of an application's callback URLs.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TestEventTarget {
+    #[default]
+    #[serde(rename = "notice_url")]
+    NoticeUrl,
+    #[serde(rename = "status_url")]
+    StatusUrl,
+    #[serde(rename = "cdr_url")]
+    CdrUrl,
+    #[serde(rename = "recording_url")]
+    RecordingUrl,
+    #[serde(rename = "agent_url")]
+    AgentUrl,
+}
+
+impl TestEventTarget {
+    pub const ALL: &[Self] = &[Self::NoticeUrl, Self::StatusUrl, Self::CdrUrl, Self::RecordingUrl, Self::AgentUrl];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::NoticeUrl => "notice_url",
+            Self::StatusUrl => "status_url",
+            Self::CdrUrl => "cdr_url",
+            Self::RecordingUrl => "recording_url",
+            Self::AgentUrl => "agent_url",
+        }
+    }
 }
 
 /// A timeline event.
@@ -5184,6 +5494,9 @@ pub struct TrunkWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: TrunkResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// The result of a do-not-call upload.
@@ -5214,6 +5527,21 @@ pub struct UploadedList {
     pub rejected: u32,
     /// The count of numbers now in the campaign.
     pub total: u32,
+}
+
+/// Totals of ended calls, counted when they started.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct UsageCounts {
+    pub answered: u64,
+    /// Talk time with each leg rounded up to whole minutes. Includes agents' legs over a trunk.
+    #[serde(rename = "billableMinutes")]
+    pub billable_minutes: u64,
+    /// Each click-to-call leg counts as one call, and so does each contact-centre conversation.
+    pub calls: u64,
+    /// Total talk time of these calls, in seconds.
+    #[serde(rename = "talkS")]
+    pub talk_s: u64,
 }
 
 /// A user.
@@ -5332,6 +5660,9 @@ pub struct UserWritten {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub minted: Option<Vec<serde_json::Value>>,
     pub resource: UserResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// A message that a caller left.

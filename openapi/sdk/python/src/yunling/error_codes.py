@@ -276,6 +276,10 @@ ERROR_CODES = {
         "too_many_exports",
         {"zh": ("未完成的导出或定时导出数量已达上限", "待其中一些完成后再导出，或取消不需要的"), "en": ("Too many unfinished exports or export schedules", "Wait for exports to finish, or cancel those you no longer need")},
     ),
+    "21011": (
+        "too_many_test_events",
+        {"zh": ("上一个测试事件仍在发送", "待其完成后重试"), "en": ("Another test event is still being sent", "Wait for it to finish, then try again")},
+    ),
     "22001": (
         "not_bridged",
         {"zh": ("双方尚未接通，不能加入第三方", "待双方接通后再加入"), "en": ("A third party cannot be added before the call is connected", "Add the third party after both parties are connected")},

@@ -826,6 +826,23 @@ class Operations:
             f"/api/v1/applications/{part(appid)}/media/{part(media_name)}/preview.wav",
         )
 
+    def send_test_event(
+        self,
+        appid: str,
+        body: t.TestEventRequest,
+    ) -> t.TestEventResult:
+        """Send a test event
+
+        Posts a signed `test` event to one of the application's callback URLs and returns the response,
+        waiting at most 15 seconds. The event is not stored or retried. An account can send one at a
+        time. Requires the `deliveries:resend` scope.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/applications/{part(appid)}/test-event",
+            json=body,
+        )
+
     def retire_webhook_secret(
         self,
         appid: str,
@@ -930,6 +947,23 @@ class Operations:
             "GET",
             "/api/v1/audit",
             query={"who": who, "action": action, "object": object, "since": since, "until": until, "limit": limit, "cursor": cursor},
+        )
+
+    def preview_batch_numbers(
+        self,
+        body: Binary,
+    ) -> t.ListPreview:
+        """Read a file of numbers for a batch
+
+        Parses a CSV, text or .xlsx file of at most 16 MiB, without storing it. Returns counts, rejected
+        rows and the valid numbers as `to`, for use in `createBatchVoiceNotice`. Requires the
+        `notices:send` scope.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/batch-numbers/preview",
+            data=body,
+            media_type="text/csv",
         )
 
     def list_batches(
@@ -1423,6 +1457,8 @@ class Operations:
         *,
         limit: int | None = None,
         after: int | None = None,
+        search: str | None = None,
+        status: t.CampaignNumberStatus | None = None,
     ) -> Pages[t.CampaignNumber, t.CampaignNumberPage]:
         """List a campaign's numbers
 
@@ -1431,12 +1467,14 @@ class Operations:
 
         :param limit: The page size, 1 to 500.
         :param after: The `nextAfter` of the previous page.
+        :param search: Only rows whose number or user data contains this text.
+        :param status: Only rows with this state or outcome.
         """
         return self._transport.pages(
             "numbers",
             "GET",
             f"/api/v1/campaigns/{part(campaign_id)}/numbers",
-            query={"limit": limit, "after": after},
+            query={"limit": limit, "after": after, "search": search, "status": status},
         )
 
     def add_campaign_numbers(
@@ -1538,6 +1576,22 @@ class Operations:
         return self._transport.json(
             "GET",
             f"/api/v1/campaigns/{part(campaign_id)}/plan",
+        )
+
+    def preview_campaign_message(
+        self,
+        campaign_id: str,
+        body: t.CampaignSample,
+    ) -> Answer:
+        """Play a campaign's message
+
+        Returns a WAV file of one play of the message, with sample values in place of the contact list's
+        columns. It is cut off after five minutes. No call is placed. Requires the `notices:send` scope.
+        """
+        return self._transport.file(
+            "POST",
+            f"/api/v1/campaigns/{part(campaign_id)}/preview.wav",
+            json=body,
         )
 
     def download_campaign_rejected(
@@ -1766,14 +1820,18 @@ class Operations:
         until: datetime | str | None = None,
         limit: int | None = None,
         cursor: str | None = None,
+        outcome: t.CdrOutcome | None = None,
+        user_data: str | None = None,
+        to_suffix: str | None = None,
+        from_suffix: str | None = None,
     ) -> Pages[t.CallDetailRecord, t.CdrPage]:
         """Search CDRs
 
         Returns a page of the account's ended conversations of all types, newest first. Each appears
         once, at its first matching leg. Filters are combined with AND. `requestId`, `to`, `agent`,
-        `queue`, `from`, `application` and the time range use an index. Other filters scan up to 50,000
-        records per page; `scannedUntil` shows where the scan stopped, and `nextCursor` continues it. No
-        total is returned. Requires the `calls:read` scope.
+        `queue`, `from`, `application`, `userData` and the time range use an index. Other filters scan
+        up to 50,000 records per page; `scannedUntil` shows where the scan stopped, and `nextCursor`
+        continues it. No total is returned. Requires the `calls:read` scope.
 
         :param application: Filter by application.
         :param request_id: Filter by request ID.
@@ -1791,12 +1849,16 @@ class Operations:
         :param until: Started before this time (RFC 3339).
         :param limit: The page size, 1 to 500.
         :param cursor: The `nextCursor` of the previous page.
+        :param outcome: Filter by outcome.
+        :param user_data: Filter by exact user data.
+        :param to_suffix: Filter by the last 4 to 15 digits of any leg's called number.
+        :param from_suffix: Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller.
         """
         return self._transport.pages(
             "cdrs",
             "GET",
             "/api/v1/cdrs",
-            query={"application": application, "requestId": request_id, "callType": call_type, "to": to, "from": from_, "agent": agent, "queue": queue, "trunk": trunk, "cause": cause, "result": result, "byeType": bye_type, "since": since, "until": until, "limit": limit, "cursor": cursor},
+            query={"application": application, "requestId": request_id, "callType": call_type, "to": to, "from": from_, "agent": agent, "queue": queue, "trunk": trunk, "cause": cause, "result": result, "byeType": bye_type, "since": since, "until": until, "limit": limit, "cursor": cursor, "outcome": outcome, "userData": user_data, "toSuffix": to_suffix, "fromSuffix": from_suffix},
         )
 
     def push_cdrs(
@@ -1878,6 +1940,21 @@ class Operations:
         return self._transport.follow(
             "GET",
             f"/api/v1/conversations/{part(conversation_id)}/events",
+        )
+
+    def hang_up_conversation(
+        self,
+        conversation_id: str,
+    ) -> None:
+        """Hang up a conversation
+
+        Ends all legs of a live conversation of any type. The response does not wait for the phones.
+        Repeating the request has no effect. Fails with `conflict` if no leg has been dialled yet.
+        Requires the `calls:dial` and `calls:read` scopes.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/conversations/{part(conversation_id)}/hang-up",
         )
 
     def get_conversation_sip(
@@ -3546,6 +3623,26 @@ class Operations:
         return self._transport.json(
             "POST",
             f"/api/v1/trunks/{part(name)}/resume",
+        )
+
+    def get_usage(
+        self,
+        *,
+        month: str | None = None,
+        application: str | None = None,
+    ) -> t.MonthlyUsage:
+        """Get monthly usage
+
+        Returns calls, talk time and billable minutes by day, application and call type. Usage is kept
+        for 400 days, even if the call records are deleted sooner. Requires the `calls:read` scope.
+
+        :param month: A month in the account's time zone, such as `2026-11`. Default: the current month.
+        :param application: Filter by application.
+        """
+        return self._transport.json(
+            "GET",
+            "/api/v1/usage",
+            query={"month": month, "application": application},
         )
 
     def list_user_documents(

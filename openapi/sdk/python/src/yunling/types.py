@@ -80,6 +80,8 @@ class AccountWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: AccountResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class AddCall(TypedDict):
@@ -290,6 +292,8 @@ class AgentWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: AgentResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class AnnouncementDocument(TypedDict):
@@ -376,10 +380,21 @@ class ApplicationResources(TypedDict):
     resources: list[ApplicationResource]
 
 
+class ApplicationUsage(TypedDict):
+    """The usage of one application."""
+    application: str
+    """The appid. Empty if unknown."""
+    name: NotRequired[str]
+    """The application's name. Absent if it was deleted."""
+    usage: UsageCounts
+
+
 class ApplicationWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: ApplicationResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class ApplyAnswer(TypedDict):
@@ -718,6 +733,8 @@ class CallDetailRecord(TypedDict):
     hangupReason: str
     inputKey: str
     """The confirmation key that was pressed."""
+    outcome: NotRequired[CdrOutcome]
+    """Not included in callbacks or JSON Lines exports."""
     reason: str
     """For a notification or verification code: `1` for a ring timeout, `2` for any other failure."""
     recordingDuration: str
@@ -781,6 +798,15 @@ CallRecord = TypedDict(
         "to": 'str',
     },
 )
+
+
+class CallTypeUsage(TypedDict):
+    """The usage of one call type."""
+    callType: str
+    """`notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. Empty if
+    unknown.
+    """
+    usage: UsageCounts
 
 
 class CallbackAttempt(TypedDict):
@@ -881,6 +907,8 @@ class CallerIdPoolWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: CallerIdPoolResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class CallerIdResource(TypedDict):
@@ -914,6 +942,8 @@ class CallerIdWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: CallerIdResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 # A time range on given days of the week.
@@ -962,7 +992,9 @@ class Campaign(TypedDict):
     storedNumbers: NotRequired[int]
     """While the state is `loading`: how many numbers of the incoming list are stored so far."""
     warnings: NotRequired[list[str]]
-    """After a create or update: the unknown fields that were ignored, at most 50."""
+    """After a create or update: the unknown fields that were ignored, at most 50, and the callback
+    URLs that this server blocks.
+    """
 
 
 class CampaignCallerIds(TypedDict):
@@ -1104,6 +1136,12 @@ class CampaignRetry(TypedDict):
     """Whether the retry uses a different caller ID."""
 
 
+class CampaignSample(TypedDict):
+    """Sample values for a campaign's message."""
+    variables: NotRequired[dict[str, str]]
+    """A value for each `{name}` in the contents."""
+
+
 class CampaignSummary(TypedDict):
     """A campaign's progress."""
     appid: str
@@ -1177,6 +1215,10 @@ CdrConditions = TypedDict(
         "cause": 'NotRequired[CallCause]',
         # Filter by any leg's caller ID, in any format.
         "from": 'NotRequired[str]',
+        # Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller.
+        "fromSuffix": 'NotRequired[str]',
+        # Filter by outcome.
+        "outcome": 'NotRequired[CdrOutcome]',
         # Filter by any leg's queue name.
         "queue": 'NotRequired[str]',
         # Filter by request ID.
@@ -1188,10 +1230,14 @@ CdrConditions = TypedDict(
         # Filter by any leg's called number, in any format. Matches both the caller and the callee of a
         # click-to-call.
         "to": 'NotRequired[str]',
+        # Filter by the last 4 to 15 digits of any leg's called number.
+        "toSuffix": 'NotRequired[str]',
         # Filter by any leg's last trunk.
         "trunk": 'NotRequired[str]',
         # Started before this time (RFC 3339).
         "until": 'NotRequired[str]',
+        # Filter by exact user data.
+        "userData": 'NotRequired[str]',
     },
 )
 
@@ -1210,6 +1256,7 @@ class CdrExport(TypedDict):
     finishedAt: NotRequired[str]
     format: CdrExportFormat
     id: str
+    language: NotRequired[CdrExportLanguage]
     notifyApplication: NotRequired[str]
     """The application whose `cdr_url` is notified when the export is ready or fails."""
     octets: int
@@ -1235,6 +1282,7 @@ class CdrExportOrder(TypedDict):
     dateCells: NotRequired[bool]
     """With `xlsx`: times are date cells in the account's zone instead of 14-digit texts."""
     format: NotRequired[CdrFileFormat]
+    language: NotRequired[CdrExportLanguage]
     notifyApplication: NotRequired[str]
     """The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when the
     file is ready or fails. Also requires the `deliveries:resend` scope.
@@ -1262,6 +1310,7 @@ class CdrExportSchedule(TypedDict):
     """With `xlsx`: times are date cells in the account's zone instead of 14-digit texts."""
     format: CdrExportFormat
     id: str
+    language: NotRequired[CdrExportLanguage]
     nextAt: str
     """The end of the period that the next export covers."""
     notifyApplication: NotRequired[str]
@@ -1282,6 +1331,7 @@ class CdrExportScheduleOrder(TypedDict):
     """With `xlsx`: times are date cells in the account's zone instead of 14-digit texts."""
     format: NotRequired[CdrExportFormat]
     """The output format. `push` also requires the `deliveries:resend` scope."""
+    language: NotRequired[CdrExportLanguage]
     notifyApplication: NotRequired[str]
     """The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when an
     export is ready or fails. Also requires the `deliveries:resend` scope.
@@ -1656,6 +1706,13 @@ class DatabaseStatus(TypedDict):
     """`sqlite` or `postgresql`."""
 
 
+class DayUsage(TypedDict):
+    """The usage of one day."""
+    date: str
+    """The date, such as `2026-11-24`."""
+    usage: UsageCounts
+
+
 class DeadLetter(TypedDict):
     """A job that was abandoned."""
     at: str
@@ -1910,6 +1967,8 @@ class FlowWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: FlowResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class ForgottenPassword(TypedDict):
@@ -1989,6 +2048,8 @@ class InboundNumberWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: InboundNumberResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class Invitation(TypedDict):
@@ -2110,6 +2171,8 @@ class ListPreview(TypedDict):
     """Rejected rows."""
     rows: list[PreviewRow]
     """The first 5 numbers."""
+    to: NotRequired[str]
+    """For a batch only: all valid numbers, separated by commas, to send as its `to`."""
 
 
 # An active conversation.
@@ -2302,6 +2365,8 @@ class MediaWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: MediaResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class MenuStepDocument(TypedDict):
@@ -2335,6 +2400,21 @@ class MintedSecret(TypedDict):
     kind: str
     name: str
     secret: str
+
+
+class MonthlyUsage(TypedDict):
+    """An account's usage in one calendar month."""
+    applications: list[ApplicationUsage]
+    """The applications that had calls."""
+    callTypes: list[CallTypeUsage]
+    """The call types that occurred."""
+    days: list[DayUsage]
+    """Every day of the month, oldest first."""
+    month: str
+    """The month, such as `2026-11`."""
+    total: UsageCounts
+    zone: str
+    """The account's time zone, which defines the days."""
 
 
 class NewApiKey(TypedDict):
@@ -2697,7 +2777,7 @@ class Problem(TypedDict):
     code: str
     """The stable error name."""
     detail: NotRequired[str]
-    """What was wrong and what was expected."""
+    """What was wrong and what was expected, in the same language as `title`."""
     docs: NotRequired[str]
     """The page that explains how to fix the error."""
     errorCode: str
@@ -2935,6 +3015,8 @@ class QueueWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: QueueResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class Recording(TypedDict):
@@ -3015,6 +3097,8 @@ class ResourceChanges(TypedDict):
     changes: list[dict[str, Any]]
     problems: list[str]
     """Problems that must be fixed before any change can be applied."""
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class RestDocument(TypedDict):
@@ -3070,6 +3154,8 @@ class RouteWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: RouteResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class SayDocument(TypedDict):
@@ -3121,6 +3207,8 @@ class ScheduleWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: ScheduleResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class SecondFactor(TypedDict):
@@ -3272,6 +3360,22 @@ class SystemStatus(TypedDict):
     nodes: list[NodeStatus]
     version: str
     """This node's software version."""
+
+
+class TestEventRequest(TypedDict):
+    """The test event to send."""
+    target: TestEventTarget
+
+
+class TestEventResult(TypedDict):
+    """A test event and the receiver's response."""
+    attempt: CallbackAttempt
+    body: str
+    """The signed request body."""
+    id: str
+    """The `webhook-id`."""
+    outcome: TestEventOutcome
+    url: str
 
 
 class TimelineEvent(TypedDict):
@@ -3547,6 +3651,8 @@ class TrunkWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: TrunkResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class UploadedDoNotCall(TypedDict):
@@ -3573,6 +3679,17 @@ class UploadedList(TypedDict):
     """The number of rejected rows. `rejected.csv` gives the reasons."""
     total: int
     """The count of numbers now in the campaign."""
+
+
+class UsageCounts(TypedDict):
+    """Totals of ended calls, counted when they started."""
+    answered: int
+    billableMinutes: int
+    """Talk time with each leg rounded up to whole minutes. Includes agents' legs over a trunk."""
+    calls: int
+    """Each click-to-call leg counts as one call, and so does each contact-centre conversation."""
+    talkS: int
+    """Total talk time of these calls, in seconds."""
 
 
 class User(TypedDict):
@@ -3640,6 +3757,8 @@ class UserWritten(TypedDict):
     minted: NotRequired[list[dict[str, Any]]]
     """Generated secrets. They are returned only once."""
     resource: UserResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class Voicemail(TypedDict):
@@ -3925,6 +4044,17 @@ class RecordingReadyCallback(TypedDict):
     """`recording.ready`"""
 
 
+class TestEventCallback(TypedDict):
+    accountSid: str
+    """The account."""
+    appSid: str
+    """The application."""
+    target: str
+    """The application's field that holds the URL, such as `notice_url`."""
+    type: Literal["test"]
+    """Always `test`."""
+
+
 VoicemailReceivedCallback = TypedDict(
     "VoicemailReceivedCallback",
     {
@@ -3968,6 +4098,10 @@ CallCause = Literal["completed", "no-answer", "time-out", "failed"]
 CallType = Literal["notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue"]
 
 
+# The state of a number that is not done, or the outcome of one that is.
+CampaignNumberStatus = Literal["waiting", "out", "confirmed", "answered", "busy", "no_answer", "declined", "no_such_number", "failed", "refused", "cancelled"]
+
+
 # Ends a conversation in any state. This action is idempotent.
 CancelCall = dict[str, Any]
 
@@ -3976,8 +4110,18 @@ CancelCall = dict[str, Any]
 CdrExportFormat = Literal["csv", "jsonl", "xlsx", "push"]
 
 
+# The language of a localised `csv` or `xlsx` export. It has translated headers and outcomes, readable
+# times and a dated file name. Without a language, the columns are the API's fields.
+CdrExportLanguage = Literal["zh", "en"]
+
+
 # A file format.
 CdrFileFormat = Literal["csv", "jsonl", "xlsx"]
+
+
+# How a conversation turned out. `not_connected` means that one party was on the line and was never
+# connected to the other.
+CdrOutcome = Literal["answered", "no_answer", "busy", "declined", "no_such_number", "failed", "not_dialled", "not_connected"]
 
 
 # How a content is spoken.
@@ -4049,6 +4193,15 @@ Scope = Literal["notices:send", "calls:dial", "calls:read", "numbers:read", "rec
 
 # The output format of a SIP trace.
 SipFormat = Literal["json", "ladder", "text", "pcap"]
+
+
+# `delivered` for a 2xx response, `rejected` for any other response, `blocked` if `callbacks.allow`
+# excludes the address, and `failed` if there was no response for another reason.
+TestEventOutcome = Literal["delivered", "rejected", "blocked", "failed"]
+
+
+# One of an application's callback URLs.
+TestEventTarget = Literal["notice_url", "status_url", "cdr_url", "recording_url", "agent_url"]
 
 
 # A trunk's state.

@@ -487,6 +487,13 @@ export const ERROR_CODES: Record<string, ErrorCode | undefined> = {
     whatToDoZh: "待其中一些完成后再导出，或取消不需要的",
     whatToDoEn: "Wait for exports to finish, or cancel those you no longer need",
   },
+  "21011": {
+    code: "too_many_test_events",
+    zh: "上一个测试事件仍在发送",
+    en: "Another test event is still being sent",
+    whatToDoZh: "待其完成后重试",
+    whatToDoEn: "Wait for it to finish, then try again",
+  },
   "22001": {
     code: "not_bridged",
     zh: "双方尚未接通，不能加入第三方",

@@ -898,6 +898,26 @@ export class Operations {
   }
 
   /**
+   * Send a test event
+   *
+   * Posts a signed `test` event to one of the application's callback URLs and returns the response,
+   * waiting at most 15 seconds. The event is not stored or retried. An account can send one at a
+   * time. Requires the `deliveries:resend` scope.
+   */
+  sendTestEvent(
+    appid: string,
+    body: t.TestEventRequest,
+    options?: CallOptions,
+  ): Promise<t.TestEventResult> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/applications/${part(appid)}/test-event`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
    * Retire the old signing secret
    *
    * Completes a rotation: callbacks are then signed with the newest secret only. Has no effect if
@@ -1009,6 +1029,26 @@ export class Operations {
       parameters,
       options,
     }, "entries");
+  }
+
+  /**
+   * Read a file of numbers for a batch
+   *
+   * Parses a CSV, text or .xlsx file of at most 16 MiB, without storing it. Returns counts, rejected
+   * rows and the valid numbers as `to`, for use in `createBatchVoiceNotice`. Requires the
+   * `notices:send` scope.
+   */
+  previewBatchNumbers(
+    body: Binary,
+    options?: CallOptions,
+  ): Promise<t.ListPreview> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/batch-numbers/preview`,
+      bytes: body,
+      mediaType: "text/csv",
+      options,
+    });
   }
 
   /**
@@ -1571,6 +1611,10 @@ export class Operations {
       limit?: number;
       /** The `nextAfter` of the previous page. */
       after?: number;
+      /** Only rows whose number or user data contains this text. */
+      search?: string;
+      /** Only rows with this state or outcome. */
+      status?: t.CampaignNumberStatus;
     },
     options?: CallOptions,
   ): Pages<t.CampaignNumber, t.CampaignNumberPage> {
@@ -1697,6 +1741,25 @@ export class Operations {
     return this.#transport.json({
       method: "GET",
       path: () => `/api/v1/campaigns/${part(campaignId)}/plan`,
+      options,
+    });
+  }
+
+  /**
+   * Play a campaign's message
+   *
+   * Returns a WAV file of one play of the message, with sample values in place of the contact list's
+   * columns. It is cut off after five minutes. No call is placed. Requires the `notices:send` scope.
+   */
+  previewCampaignMessage(
+    campaignId: string,
+    body: t.CampaignSample,
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "POST",
+      path: () => `/api/v1/campaigns/${part(campaignId)}/preview.wav`,
+      json: body,
       options,
     });
   }
@@ -1940,9 +2003,9 @@ export class Operations {
    *
    * Returns a page of the account's ended conversations of all types, newest first. Each appears
    * once, at its first matching leg. Filters are combined with AND. `requestId`, `to`, `agent`,
-   * `queue`, `from`, `application` and the time range use an index. Other filters scan up to 50,000
-   * records per page; `scannedUntil` shows where the scan stopped, and `nextCursor` continues it. No
-   * total is returned. Requires the `calls:read` scope.
+   * `queue`, `from`, `application`, `userData` and the time range use an index. Other filters scan
+   * up to 50,000 records per page; `scannedUntil` shows where the scan stopped, and `nextCursor`
+   * continues it. No total is returned. Requires the `calls:read` scope.
    */
   listCdrs(
     parameters?: {
@@ -1979,6 +2042,14 @@ export class Operations {
       limit?: number;
       /** The `nextCursor` of the previous page. */
       cursor?: string;
+      /** Filter by outcome. */
+      outcome?: t.CdrOutcome;
+      /** Filter by exact user data. */
+      userData?: string;
+      /** Filter by the last 4 to 15 digits of any leg's called number. */
+      toSuffix?: string;
+      /** Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller. */
+      fromSuffix?: string;
     },
     options?: CallOptions,
   ): Pages<t.CallDetailRecord, t.CdrPage> {
@@ -2076,6 +2147,24 @@ export class Operations {
     return this.#transport.follow({
       method: "GET",
       path: () => `/api/v1/conversations/${part(conversationId)}/events`,
+      options,
+    });
+  }
+
+  /**
+   * Hang up a conversation
+   *
+   * Ends all legs of a live conversation of any type. The response does not wait for the phones.
+   * Repeating the request has no effect. Fails with `conflict` if no leg has been dialled yet.
+   * Requires the `calls:dial` and `calls:read` scopes.
+   */
+  hangUpConversation(
+    conversationId: string,
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/conversations/${part(conversationId)}/hang-up`,
       options,
     });
   }
@@ -4002,6 +4091,29 @@ export class Operations {
     return this.#transport.json({
       method: "POST",
       path: () => `/api/v1/trunks/${part(name)}/resume`,
+      options,
+    });
+  }
+
+  /**
+   * Get monthly usage
+   *
+   * Returns calls, talk time and billable minutes by day, application and call type. Usage is kept
+   * for 400 days, even if the call records are deleted sooner. Requires the `calls:read` scope.
+   */
+  getUsage(
+    parameters?: {
+      /** A month in the account's time zone, such as `2026-11`. Default: the current month. */
+      month?: string;
+      /** Filter by application. */
+      application?: string;
+    },
+    options?: CallOptions,
+  ): Promise<t.MonthlyUsage> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/usage`,
+      parameters,
       options,
     });
   }

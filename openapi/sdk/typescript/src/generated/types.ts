@@ -76,6 +76,8 @@ export interface AccountWritten {
     secret: string;
   }>;
   resource: AccountResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** Adds a third party to a two-party conversation. */
@@ -300,6 +302,8 @@ export interface AgentWritten {
     secret: string;
   }>;
   resource: AgentResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** An announcement for waiting callers. `{position}` is their position, and `{wait_min}` is the wait in minutes, estimated from recent calls. */
@@ -392,6 +396,15 @@ export interface ApplicationResources {
   resources: ApplicationResource[];
 }
 
+/** The usage of one application. */
+export interface ApplicationUsage {
+  /** The appid. Empty if unknown. */
+  application: string;
+  /** The application's name. Absent if it was deleted. */
+  name?: string;
+  usage: UsageCounts;
+}
+
 export interface ApplicationWritten {
   /** Generated secrets. They are returned only once. */
   minted?: Array<{
@@ -399,6 +412,8 @@ export interface ApplicationWritten {
     secret: string;
   }>;
   resource: ApplicationResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** The changes made or, with `plan`, the changes that would be made. */
@@ -743,6 +758,8 @@ export interface CallDetailRecord {
   hangupReason: string;
   /** The confirmation key that was pressed. */
   inputKey: string;
+  /** Not included in callbacks or JSON Lines exports. */
+  outcome?: CdrOutcome;
   /** For a notification or verification code: `1` for a ring timeout, `2` for any other failure. */
   reason: string;
   /** The recording's duration, in seconds. */
@@ -808,6 +825,16 @@ export interface CallRecord {
 
 /** The call type. */
 export type CallType = "notice" | "captcha" | "batch" | "click" | "campaign" | "inbound" | "agent" | "queue";
+
+/** The usage of one call type. */
+export interface CallTypeUsage {
+  /**
+   * `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. Empty if
+   * unknown.
+   */
+  callType: string;
+  usage: UsageCounts;
+}
 
 /** A delivery attempt. */
 export interface CallbackAttempt {
@@ -913,6 +940,8 @@ export interface CallerIdPoolWritten {
     secret: string;
   }>;
   resource: CallerIdPoolResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 export interface CallerIdResource {
@@ -952,6 +981,8 @@ export interface CallerIdWritten {
     secret: string;
   }>;
   resource: CallerIdResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** A time range on given days of the week. */
@@ -997,7 +1028,10 @@ export interface Campaign {
   progress: CampaignSummary;
   /** While the state is `loading`: how many numbers of the incoming list are stored so far. */
   storedNumbers?: number;
-  /** After a create or update: the unknown fields that were ignored, at most 50. */
+  /**
+   * After a create or update: the unknown fields that were ignored, at most 50, and the callback
+   * URLs that this server blocks.
+   */
   warnings?: string[];
 }
 
@@ -1088,6 +1122,9 @@ export interface CampaignNumberPage {
   numbers: CampaignNumber[];
 }
 
+/** The state of a number that is not done, or the outcome of one that is. */
+export type CampaignNumberStatus = "waiting" | "out" | "confirmed" | "answered" | "busy" | "no_answer" | "declined" | "no_such_number" | "failed" | "refused" | "cancelled";
+
 /** A page of campaigns. */
 export interface CampaignPage {
   /** Newest first. */
@@ -1139,6 +1176,12 @@ export interface CampaignRetry {
   on: RetryAfter;
   /** Whether the retry uses a different caller ID. */
   otherCallerId?: boolean;
+}
+
+/** Sample values for a campaign's message. */
+export interface CampaignSample {
+  /** A value for each `{name}` in the contents. */
+  variables?: Record<string, string>;
 }
 
 /** A campaign's progress. */
@@ -1214,6 +1257,10 @@ export interface CdrConditions {
   cause?: CallCause;
   /** Filter by any leg's caller ID, in any format. */
   from?: string;
+  /** Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller. */
+  fromSuffix?: string;
+  /** Filter by outcome. */
+  outcome?: CdrOutcome;
   /** Filter by any leg's queue name. */
   queue?: string;
   /** Filter by request ID. */
@@ -1227,10 +1274,14 @@ export interface CdrConditions {
    * click-to-call.
    */
   to?: string;
+  /** Filter by the last 4 to 15 digits of any leg's called number. */
+  toSuffix?: string;
   /** Filter by any leg's last trunk. */
   trunk?: string;
   /** Started before this time (RFC 3339). */
   until?: string;
+  /** Filter by exact user data. */
+  userData?: string;
 }
 
 /** An export of call detail records. */
@@ -1247,6 +1298,7 @@ export interface CdrExport {
   finishedAt?: string;
   format: CdrExportFormat;
   id: string;
+  language?: CdrExportLanguage;
   /** The application whose `cdr_url` is notified when the export is ready or fails. */
   notifyApplication?: string;
   /** The file size so far, in bytes. */
@@ -1269,6 +1321,12 @@ export interface CdrExport {
 /** The export's output format. */
 export type CdrExportFormat = "csv" | "jsonl" | "xlsx" | "push";
 
+/**
+ * The language of a localised `csv` or `xlsx` export. It has translated headers and outcomes, readable
+ * times and a dated file name. Without a language, the columns are the API's fields.
+ */
+export type CdrExportLanguage = "zh" | "en";
+
 /** The export to create. */
 export interface CdrExportOrder {
   /** The same filters as in the CDR search. Default: all records. */
@@ -1276,6 +1334,7 @@ export interface CdrExportOrder {
   /** With `xlsx`: times are date cells in the account's zone instead of 14-digit texts. */
   dateCells?: boolean;
   format?: CdrFileFormat;
+  language?: CdrExportLanguage;
   /**
    * The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when the
    * file is ready or fails. Also requires the `deliveries:resend` scope.
@@ -1304,6 +1363,7 @@ export interface CdrExportSchedule {
   dateCells?: boolean;
   format: CdrExportFormat;
   id: string;
+  language?: CdrExportLanguage;
   /** The end of the period that the next export covers. */
   nextAt: string;
   /** The application whose `cdr_url` is notified of each export. */
@@ -1325,6 +1385,7 @@ export interface CdrExportScheduleOrder {
   dateCells?: boolean;
   /** The output format. `push` also requires the `deliveries:resend` scope. */
   format?: CdrExportFormat;
+  language?: CdrExportLanguage;
   /**
    * The `appSid` of an application whose `cdr_url` receives a signed `cdr.export` callback when an
    * export is ready or fails. Also requires the `deliveries:resend` scope.
@@ -1342,6 +1403,12 @@ export interface CdrExportSchedules {
 
 /** A file format. */
 export type CdrFileFormat = "csv" | "jsonl" | "xlsx";
+
+/**
+ * How a conversation turned out. `not_connected` means that one party was on the line and was never
+ * connected to the other.
+ */
+export type CdrOutcome = "answered" | "no_answer" | "busy" | "declined" | "no_such_number" | "failed" | "not_dialled" | "not_connected";
 
 /** A page of call detail records. */
 export interface CdrPage {
@@ -1729,6 +1796,13 @@ export interface DatabaseStatus {
   kind: string;
 }
 
+/** The usage of one day. */
+export interface DayUsage {
+  /** The date, such as `2026-11-24`. */
+  date: string;
+  usage: UsageCounts;
+}
+
 /** A job that was abandoned. */
 export interface DeadLetter {
   /** When it was abandoned. */
@@ -1996,6 +2070,8 @@ export interface FlowWritten {
     secret: string;
   }>;
   resource: FlowResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** A password reset request. */
@@ -2077,6 +2153,8 @@ export interface InboundNumberWritten {
     secret: string;
   }>;
   resource: InboundNumberResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** A pending invitation. */
@@ -2205,6 +2283,8 @@ export interface ListPreview {
   rejected: number;
   /** The first 5 numbers. */
   rows: PreviewRow[];
+  /** For a batch only: all valid numbers, separated by commas, to send as its `to`. */
+  to?: string;
 }
 
 /** An active conversation. */
@@ -2400,6 +2480,8 @@ export interface MediaWritten {
     secret: string;
   }>;
   resource: MediaResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** Lets the caller choose an option by key. Keys are accepted during the prompt. */
@@ -2436,6 +2518,21 @@ export interface MintedSecret {
   kind: string;
   name: string;
   secret: string;
+}
+
+/** An account's usage in one calendar month. */
+export interface MonthlyUsage {
+  /** The applications that had calls. */
+  applications: ApplicationUsage[];
+  /** The call types that occurred. */
+  callTypes: CallTypeUsage[];
+  /** Every day of the month, oldest first. */
+  days: DayUsage[];
+  /** The month, such as `2026-11`. */
+  month: string;
+  total: UsageCounts;
+  /** The account's time zone, which defines the days. */
+  zone: string;
 }
 
 /** The API key to create. */
@@ -2810,7 +2907,7 @@ export interface PreviewRow {
 export interface Problem {
   /** The stable error name. */
   code: string;
-  /** What was wrong and what was expected. */
+  /** What was wrong and what was expected, in the same language as `title`. */
   detail?: string;
   /** The page that explains how to fix the error. */
   docs?: string;
@@ -3056,6 +3153,8 @@ export interface QueueWritten {
     secret: string;
   }>;
   resource: QueueResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** A recording. */
@@ -3148,6 +3247,8 @@ export interface ResourceChanges {
   }>;
   /** Problems that must be fixed before any change can be applied. */
   problems: string[];
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** Suspends a caller ID when fewer than `below_percent` of its last `over_calls` calls were answered. */
@@ -3215,6 +3316,8 @@ export interface RouteWritten {
     secret: string;
   }>;
   resource: RouteResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** One item of a message, as in a notification's `contents`. */
@@ -3272,6 +3375,8 @@ export interface ScheduleWritten {
     secret: string;
   }>;
   resource: ScheduleResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** The type of scheduled work. */
@@ -3430,6 +3535,31 @@ export interface SystemStatus {
   /** This node's software version. */
   version: string;
 }
+
+/**
+ * `delivered` for a 2xx response, `rejected` for any other response, `blocked` if `callbacks.allow`
+ * excludes the address, and `failed` if there was no response for another reason.
+ */
+export type TestEventOutcome = "delivered" | "rejected" | "blocked" | "failed";
+
+/** The test event to send. */
+export interface TestEventRequest {
+  target: TestEventTarget;
+}
+
+/** A test event and the receiver's response. */
+export interface TestEventResult {
+  attempt: CallbackAttempt;
+  /** The signed request body. */
+  body: string;
+  /** The `webhook-id`. */
+  id: string;
+  outcome: TestEventOutcome;
+  url: string;
+}
+
+/** One of an application's callback URLs. */
+export type TestEventTarget = "notice_url" | "status_url" | "cdr_url" | "recording_url" | "agent_url";
 
 /** A timeline event. */
 export interface TimelineEvent {
@@ -3717,6 +3847,8 @@ export interface TrunkWritten {
     secret: string;
   }>;
   resource: TrunkResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** The result of a do-not-call upload. */
@@ -3743,6 +3875,17 @@ export interface UploadedList {
   rejected: number;
   /** The count of numbers now in the campaign. */
   total: number;
+}
+
+/** Totals of ended calls, counted when they started. */
+export interface UsageCounts {
+  answered: number;
+  /** Talk time with each leg rounded up to whole minutes. Includes agents' legs over a trunk. */
+  billableMinutes: number;
+  /** Each click-to-call leg counts as one call, and so does each contact-centre conversation. */
+  calls: number;
+  /** Total talk time of these calls, in seconds. */
+  talkS: number;
 }
 
 /** A user. */
@@ -3822,6 +3965,8 @@ export interface UserWritten {
     secret: string;
   }>;
   resource: UserResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** A message that a caller left. */
@@ -4151,6 +4296,17 @@ export interface RecordingReadyCallback {
   startTime: string;
   /** `recording.ready` */
   type: string;
+}
+
+export interface TestEventCallback {
+  /** The account. */
+  accountSid: string;
+  /** The application. */
+  appSid: string;
+  /** The application's field that holds the URL, such as `notice_url`. */
+  target: string;
+  /** Always `test`. */
+  type: "test";
 }
 
 export interface VoicemailReceivedCallback {
