@@ -71,7 +71,7 @@ fn inside(me: &Me, drawn: RwSignal<u32>) -> AnyView {
                 {find}
                 <nav aria-label=t("主导航", "Main")>{groups.collect_view()}</nav>
                 <footer>
-                    <a href=address::href("/docs") target="_blank">{icon("docs")}{t("接口文档", "API reference")}</a>
+                    <a href=address::href(t("/docs?lang=zh", "/docs?lang=en")) target="_blank">{icon("docs")}{t("接口文档", "API reference")}</a>
                     {reader(me)}
                     {corner(drawn)}
                 </footer>

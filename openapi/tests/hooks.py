@@ -75,9 +75,24 @@ def bad_data_gives_no_success(ctx: CheckContext, response: Response, case: Case)
     return negative_data_rejection(ctx, told, case)
 
 
+def add_accepted_forms(value) -> None:
+    """The document publishes one type per field and JSON bodies. The other accepted forms are tested too."""
+    if isinstance(value, dict):
+        if "x-also-accepts" in value:
+            published = {key: value.pop(key) for key in ("type", "enum", "pattern", "minimum", "maximum") if key in value}
+            value["anyOf"] = [published, *value.pop("x-also-accepts")]
+        if "x-other-content" in value:
+            value["content"].update(value.pop("x-other-content"))
+        value = list(value.values())
+    if isinstance(value, list):
+        for one in value:
+            add_accepted_forms(one)
+
+
 @schemathesis.hook
 def before_load_schema(context, raw_schema):
     """poem-openapi describes an event stream as an array of its data. Schemathesis checks each event."""
+    add_accepted_forms(raw_schema)
     for methods in raw_schema["paths"].values():
         for operation in methods.values():
             stream = operation["responses"].get("200", {}).get("content", {}).get("text/event-stream")

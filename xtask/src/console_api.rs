@@ -1,7 +1,7 @@
 //! Writes down for the console, in Rust, what openapi.json says: a type for each schema and a
 //! function for each operation. An operation that changes or goes then fails to compile there.
 
-use anyhow::{Context, Result};
+use anyhow::Result;
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -16,7 +16,7 @@ const KEYWORDS: &[&str] = &["type", "ref", "match", "use", "move", "in", "for", 
 
 /// The generated files with their contents, from the root of the clone.
 pub(crate) fn files(openapi: &str) -> Result<[(&'static str, String); 2]> {
-    let api: Value = serde_json::from_str(openapi).context("openapi.json is not JSON")?;
+    let api = crate::openapi::parse(openapi)?;
     Ok([
         ("console/src/api/types.rs", types(&api)),
         ("console/src/api/operations.rs", operations(&api)),

@@ -64,6 +64,30 @@ impl Openapi {
     }
 }
 
+/// Parses the description for our own generators, which accept every type that the server does.
+pub(crate) fn parse(description: &str) -> Result<Value> {
+    let mut document =
+        serde_json::from_str(description).with_context(|| format!("{DESCRIPTION} is not JSON"))?;
+    add_accepted_types(&mut document);
+    Ok(document)
+}
+
+/// Turns a field's published type and its `x-also-accepts` into one `anyOf`.
+fn add_accepted_types(value: &mut Value) {
+    match value {
+        Value::Object(schema) => {
+            if let Some(Value::Array(mut forms)) = schema.remove("x-also-accepts") {
+                let published = ["type", "enum"].iter().filter_map(|key| schema.remove_entry(*key));
+                forms.insert(0, Value::Object(published.collect()));
+                schema.insert("anyOf".to_owned(), forms.into());
+            }
+            schema.values_mut().for_each(add_accepted_types);
+        }
+        Value::Array(values) => values.iter_mut().for_each(add_accepted_types),
+        _ => {}
+    }
+}
+
 /// What the product prints, with one newline at its end.
 fn printed(binary: &Path, arguments: &[&str]) -> Result<String> {
     let output = Command::new(binary)

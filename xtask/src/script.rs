@@ -32,6 +32,17 @@ const PYTHON: Tool = Tool {
     why: "runs the suites that are written in Python",
 };
 
+const JAVA: Tool = Tool {
+    program: "javap",
+    answers: &[
+        "-cp",
+        "/usr/share/java/geronimo-annotation-1.3-spec.jar",
+        "javax.annotation.Generated",
+    ],
+    packages: &["default-jdk-headless", "libgeronimo-annotation-1.3-spec-java"],
+    why: "comes with the JDK, which builds the generated Java client with javax.annotation",
+};
+
 /// What scripts in Python may import besides their packages: `checks.py` and the SDK.
 const PYTHON_PATH: &[&str] = &["xtask/python", "openapi/sdk/python/src"];
 
@@ -88,6 +99,14 @@ pub(crate) const SCRIPTS: &[Script] = &[
         tools: &[PYTHON, NODE],
         npm: &["openapi/sdk/typescript"],
         python: None,
+        postgres: false,
+    },
+    Script {
+        name: "clients",
+        commands: &[&["python3", "-m", "checks", "openapi/clients/tests"]],
+        tools: &[PYTHON, NODE, JAVA],
+        npm: &["openapi/clients", "openapi/sdk/typescript"],
+        python: Some("openapi/clients/requirements.txt"),
         postgres: false,
     },
     Script {

@@ -93,7 +93,8 @@ pub(crate) fn internal_failure(app: &App, uri: &Uri, id: &RequestId, lang: Lang)
 fn service() -> OpenApiService<impl OpenApi, ()> {
     spec::described(OpenApiService::new(
         (voice::operations(), ctc::CtcApi, admin::operations()),
-        "Yunling 云铃",
+        // ASCII, because generators derive package names from it.
+        "Yunling",
         env!("CARGO_PKG_VERSION"),
     ))
 }

@@ -1,5 +1,6 @@
 //! How the published surface's scalars are described: strings that may as well be written as
-//! numbers. They only describe; the use cases read the values.
+//! numbers. They only describe; the use cases read the values. The first form is the published type,
+//! and the others become `x-also-accepts` (`spec/generators.rs`).
 
 use std::borrow::Cow;
 
@@ -59,19 +60,19 @@ scalars! {
     Times = MetaSchema {
         default: Some(json!(2)),
         ..either(
-            MetaSchema { enum_items: vec![json!("1"), json!("2"), json!("3")], ..MetaSchema::new("string") },
             MetaSchema { minimum: Some(1.0), maximum: Some(3.0), ..MetaSchema::new("integer") },
+            MetaSchema { enum_items: vec![json!("1"), json!("2"), json!("3")], ..MetaSchema::new("string") },
         )
     };
     /// 0, 1 or 2, or a boolean, of which `true` is 2.
     Record = MetaSchema {
         default: Some(json!(0)),
         any_of: vec![
+            inline(MetaSchema { minimum: Some(0.0), maximum: Some(2.0), ..MetaSchema::new("integer") }),
             inline(MetaSchema {
                 enum_items: ["0", "1", "2", "true", "false"].map(|text| json!(text)).to_vec(),
                 ..MetaSchema::new("string")
             }),
-            inline(MetaSchema { minimum: Some(0.0), maximum: Some(2.0), ..MetaSchema::new("integer") }),
             inline(MetaSchema::new("boolean")),
         ],
         ..MetaSchema::ANY
@@ -80,19 +81,19 @@ scalars! {
     Mode = MetaSchema {
         default: Some(json!(0)),
         ..either(
-            MetaSchema { enum_items: vec![json!("0"), json!("1")], ..MetaSchema::new("string") },
             MetaSchema { minimum: Some(0.0), maximum: Some(1.0), ..MetaSchema::new("integer") },
+            MetaSchema { enum_items: vec![json!("0"), json!("1")], ..MetaSchema::new("string") },
         )
     };
     /// A number of seconds.
     Seconds = either(
-        MetaSchema { pattern: Some("^[0-9]+$".to_owned()), ..MetaSchema::new("string") },
         MetaSchema { minimum: Some(0.0), ..MetaSchema::new("integer") },
+        MetaSchema { pattern: Some("^[0-9]+$".to_owned()), ..MetaSchema::new("string") },
     );
     /// A boolean that may be written as a text.
     Flag = either(
-        MetaSchema { enum_items: vec![json!("true"), json!("false")], ..MetaSchema::new("string") },
         MetaSchema::new("boolean"),
+        MetaSchema { enum_items: vec![json!("true"), json!("false")], ..MetaSchema::new("string") },
     );
     /// A key, or any.
     KeyRule = either(
@@ -101,8 +102,8 @@ scalars! {
     );
 }
 
-fn either(string: MetaSchema, number: MetaSchema) -> MetaSchema {
-    MetaSchema { any_of: vec![inline(string), inline(number)], ..MetaSchema::ANY }
+fn either(published: MetaSchema, other: MetaSchema) -> MetaSchema {
+    MetaSchema { any_of: vec![inline(published), inline(other)], ..MetaSchema::ANY }
 }
 
 fn inline(schema: MetaSchema) -> MetaSchemaRef {

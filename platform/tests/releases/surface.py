@@ -8,6 +8,17 @@ from surface_api import api_items, error_items
 from surface_cli import Runner, command_items, config_items
 from surface_source import read_sources, source_items
 
+# Pinned items that described the server wrongly, and the items that replace them.
+CORRECTED = {
+    # The old schemas require `sid`, which these operations have always rejected.
+    f"field {operation}.request(json) {kind}Document": f"field {operation}.request(json) New{kind}"
+    for operation, kind in [
+        ("createAccount", "Account"),
+        ("createSubAccount", "Account"),
+        ("createApplication", "Application"),
+    ]
+}
+
 
 def runner(binary: Path) -> Runner:
     return lambda arguments: run(binary, *arguments, check=False)
@@ -29,4 +40,5 @@ def save(release: Path, items: set[str]) -> None:
 
 def missing(release: Path, items: set[str]) -> list[str]:
     """Returns the items of a release that are absent from `items`."""
-    return sorted(set((release / "surface.txt").read_text().splitlines()) - items)
+    pinned = (release / "surface.txt").read_text().splitlines()
+    return sorted({CORRECTED.get(item, item) for item in pinned} - items)

@@ -35,7 +35,8 @@ def _operation_items(operation: Any, kind: str) -> Iterator[str]:
             continue
         for header in message.get("headers", {}):
             yield f"header {name}.{status} {header.lower()}"
-        for media_type, content in message.get("content", {}).items():
+        contents = message.get("content", {}) | message.get("x-other-content", {})
+        for media_type, content in contents.items():
             subtype = media_type.split(";")[0].split("/")[1]
             yield from _schema_items(kind, f"{name}.{status}({subtype})", content.get("schema", {}))
 
@@ -47,7 +48,7 @@ def _schema_items(kind: str, path: str, schema: Any) -> Iterator[str]:
         yield f"{kind} {path} {schema['$ref'].rsplit('/', 1)[1]}"
     elif "type" in schema or not variants:
         yield f"{kind} {path} {schema.get('type', 'any')}"
-    for variant in variants:
+    for variant in variants + schema.get("x-also-accepts", []):
         yield from (
             item for item in _schema_items(kind, path, variant) if item != f"{kind} {path} any"
         )

@@ -169,6 +169,7 @@ impl<'a> Body<'a> {
         let kinds = members(content);
         match kinds.get("application/json") {
             Some(json) => Some(Self::Json(&json["schema"])),
+            None if kinds.contains_key("text/csv") => Some(Self::Bytes("text/csv")),
             None => kinds.keys().next().map(|kind| Self::Bytes(kind)),
         }
     }

@@ -9,7 +9,7 @@ mod python;
 mod typescript;
 mod words;
 
-use crate::openapi::DESCRIPTION;
+use crate::openapi::{self, DESCRIPTION};
 use crate::workspace::Workspace;
 use anyhow::{Context, Result, bail};
 
@@ -50,8 +50,7 @@ impl Sdk {
 
 /// The generated files with their contents, from the root of the clone, for the description as JSON.
 pub(crate) fn files(description: &str) -> Result<[(&'static str, String); 6]> {
-    let document =
-        serde_json::from_str(description).with_context(|| format!("{DESCRIPTION} is not JSON"))?;
+    let document = openapi::parse(description)?;
     let api = api::Api::read(&document)?;
     Ok([
         ("openapi/sdk/typescript/src/generated/types.ts", typescript::types(&api)),

@@ -3,7 +3,7 @@
 
 use poem::http::header::CONTENT_LENGTH;
 use poem::{Body, Request, RequestBody, Result};
-use poem_openapi::payload::{Payload as _, PlainText};
+use poem_openapi::payload::{Binary, Payload as _, PlainText};
 use poem_openapi::registry::{MetaMediaType, MetaRequest, Registry};
 use poem_openapi::{ApiExtractor, ApiExtractorType, ExtractParamOptions};
 use yunling_app::batches::submit::BatchPlace;
@@ -50,9 +50,13 @@ impl<'a> ApiExtractor<'a> for CsvBody {
     fn register(_: &mut Registry) {}
 
     fn request_meta() -> Option<MetaRequest> {
-        let content =
-            MetaMediaType { content_type: "text/csv", schema: PlainText::<String>::schema_ref() };
-        Some(MetaRequest { description: None, content: vec![content], required: true })
+        // Some client generators skip an operation whose only body is `text/csv`.
+        let content = [
+            ("text/csv", PlainText::<String>::schema_ref()),
+            ("application/octet-stream", Binary::<Vec<u8>>::schema_ref()),
+        ]
+        .map(|(content_type, schema)| MetaMediaType { content_type, schema });
+        Some(MetaRequest { description: None, content: content.into(), required: true })
     }
 
     async fn from_request(

@@ -1,7 +1,9 @@
 //! The description of the interfaces: what poem-openapi generates from the operations, and what it
 //! cannot say: examples, callbacks, the table of errors.
 
+mod chinese;
 mod errors;
+mod generators;
 mod parameters;
 mod viewer;
 
@@ -17,7 +19,8 @@ use super::admin::resources;
 
 pub(super) use self::errors::page as errors_page;
 pub(super) use self::viewer::{
-    copying as docs_script, page as viewer_page, script as viewer_script, style as docs_style,
+    copying as docs_script, document as viewer_document, page as viewer_page,
+    script as viewer_script, style as docs_style,
 };
 
 /// Named examples by operation: `request`, and `responses` by HTTP status. They are tried in tests.
@@ -102,6 +105,13 @@ pub(crate) fn spec() -> Value {
     parameters::complete_schemas(&mut document);
     add_examples(&mut document, &examples());
     document["x-webhooks"] = parsed(WEBHOOKS);
+    for section in ["paths", "x-webhooks"] {
+        // An empty list marks an operation as public. Linters report a missing one as an error.
+        for operation in operations_in(&mut document[section]).filter_map(Value::as_object_mut) {
+            operation.entry("security").or_insert_with(|| json!([]));
+        }
+    }
+    generators::simplify(&mut document);
     document["x-error-codes"] = error_code::as_json();
     document
 }
@@ -172,35 +182,30 @@ fn add_examples(document: &mut Value, examples: &Value) {
     }
 }
 
+/// Where there are several media types, the examples are of the event stream or else of the JSON.
 fn put(content: &mut Value, examples: &Value) {
+    let only = ["text/event-stream", "application/json"]
+        .into_iter()
+        .find(|name| content.get(name).is_some());
     for (name, media_type) in content.as_object_mut().into_iter().flatten() {
-        // A file's text is none of the values.
-        if name != "application/yaml" {
+        if only.is_none_or(|only| name == only) {
             media_type["examples"] = examples.clone();
         }
     }
 }
 
 fn operations_mut(document: &mut Value) -> impl Iterator<Item = &mut Value> {
-    let paths = document.get_mut("paths").and_then(Value::as_object_mut);
-    paths
+    operations_in(&mut document["paths"])
+}
+
+/// The operations of `paths` or `x-webhooks`.
+fn operations_in(section: &mut Value) -> impl Iterator<Item = &mut Value> {
+    section
+        .as_object_mut()
         .into_iter()
         .flat_map(Map::values_mut)
         .filter_map(Value::as_object_mut)
         .flat_map(Map::values_mut)
-}
-
-/// `GET /docs/openapi.json`: the same for the viewer, which looks for callbacks where OpenAPI 3.1 has
-/// them.
-pub(super) fn viewer_document() -> impl Endpoint<Output = Response> {
-    static TEXT: LazyLock<String> = LazyLock::new(|| {
-        let mut document = spec();
-        document["webhooks"] = document["x-webhooks"].take();
-        document.to_string()
-    });
-    make_sync(|_| {
-        Response::builder().content_type("application/json; charset=utf-8").body(TEXT.as_str())
-    })
 }
 
 /// `GET /openapi.json`
@@ -273,7 +278,7 @@ mod tests {
                 "{id}"
             );
             assert_eq!(operation["tags"].as_array().unwrap().len(), 1, "{id}");
-            let is_open = operation["security"].as_array().is_none_or(Vec::is_empty);
+            let is_open = operation["security"].as_array().unwrap().is_empty();
             assert_eq!(is_open, OPEN.contains(&id.as_str()), "{id}");
             for parameter in operation["parameters"].as_array().into_iter().flatten() {
                 assert!(parameter["description"].is_string(), "{id} {}", parameter["name"]);
@@ -282,10 +287,9 @@ mod tests {
                 let is_empty = answer["content"].as_object().is_none_or(Map::is_empty);
                 let exempt =
                     (is_empty && status != "200") || status == "default" || status.starts_with('4');
-                let examples =
-                    answer["content"].as_object().into_iter().flat_map(Map::values).next();
+                let mut kinds = answer["content"].as_object().into_iter().flat_map(Map::values);
                 assert!(
-                    exempt || examples.unwrap()["examples"].is_object(),
+                    exempt || kinds.any(|kind| kind["examples"].is_object()),
                     "{id} {status} has no example"
                 );
             }

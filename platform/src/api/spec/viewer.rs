@@ -3,21 +3,60 @@
 use std::sync::LazyLock;
 
 use poem::endpoint::make_sync;
-use poem::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY};
-use poem::{Endpoint, Response};
+use poem::http::header::{CACHE_CONTROL, CONTENT_SECURITY_POLICY, VARY};
+use poem::{Endpoint, Request, Response};
+use yunling_domain::Lang;
+
+use super::{chinese, spec};
+use crate::api::language::language;
 
 /// Nothing from another host, and nobody may frame it.
 const POLICY: &str = "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data: blob:; \
                       font-src 'self' data:; worker-src 'self' blob:; object-src 'none'; base-uri 'none'; \
                       frame-ancestors 'none'";
 
-/// `GET /docs`
+/// `GET /docs`, in the language of `?lang=` or else of the browser.
 pub(in crate::api) fn page() -> impl Endpoint<Output = Response> {
-    make_sync(|_| {
+    make_sync(|request| {
+        let words = match chosen(&request).unwrap_or_else(|| language(request.headers())) {
+            Lang::Zh => ["zh", "接口文档", "en", "English"],
+            Lang::En => ["en", "API reference", "zh", "中文"],
+        };
+        let marks = ["{lang}", "{title}", "{other}", "{other name}"].into_iter().zip(words);
+        let page = include_str!("viewer.html").to_owned();
         Response::builder()
             .content_type("text/html; charset=utf-8")
             .header(CONTENT_SECURITY_POLICY, POLICY)
-            .body(include_str!("viewer.html"))
+            .header(VARY, "Accept-Language")
+            .body(marks.fold(page, |page, (mark, word)| page.replace(mark, word)))
+    })
+}
+
+/// `GET /docs/openapi.json`: the document for the viewer, in Chinese with `?lang=zh`.
+pub(in crate::api) fn document() -> impl Endpoint<Output = Response> {
+    static ENGLISH: LazyLock<String> = LazyLock::new(|| document_text(Lang::En));
+    static CHINESE: LazyLock<String> = LazyLock::new(|| document_text(Lang::Zh));
+    make_sync(|request| {
+        let text = if chosen(&request) == Some(Lang::Zh) { &CHINESE } else { &ENGLISH };
+        Response::builder().content_type("application/json; charset=utf-8").body(text.as_str())
+    })
+}
+
+fn document_text(lang: Lang) -> String {
+    let mut document = spec();
+    if lang == Lang::Zh {
+        chinese::translate(&mut document);
+    }
+    // The viewer looks for callbacks where OpenAPI 3.1 has them.
+    document["webhooks"] = document["x-webhooks"].take();
+    document.to_string()
+}
+
+fn chosen(request: &Request) -> Option<Lang> {
+    request.uri().query()?.split('&').find_map(|pair| match pair {
+        "lang=zh" => Some(Lang::Zh),
+        "lang=en" => Some(Lang::En),
+        _ => None,
     })
 }
 

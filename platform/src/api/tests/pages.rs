@@ -1,6 +1,6 @@
 //! The description and its pages.
 
-use poem::http::StatusCode;
+use poem::http::{Method, StatusCode};
 
 use super::world::World;
 use crate::api::spec;
@@ -29,6 +29,26 @@ async fn pages_are_html_that_nobody_frames_and_load_nothing_from_elsewhere() {
     }
     let script = world.read("/docs/scalar.js").await;
     assert!(script.header("content-type").unwrap().starts_with("text/javascript"));
+}
+
+#[tokio::test]
+async fn the_reference_is_in_the_chosen_language_or_else_the_browsers() {
+    let world = World::open().await;
+    let (zh, en) = ("发送语音通知", "Send a voice notification");
+    for (path, browser, summary) in [
+        ("/docs", "zh-CN", zh),
+        ("/docs", "en-US", en),
+        ("/docs?lang=zh", "en-US", zh),
+        ("/docs?lang=en", "zh-CN", en),
+        ("/docs?lang=fr", "zh-CN", zh),
+    ] {
+        let headers = [("accept-language", browser.as_bytes())];
+        let page = world.send(Method::GET, path, &headers, Vec::new()).await.text;
+        let url = page.split("data-url=\"").nth(1).unwrap().split('"').next().unwrap();
+        let document = world.read(url).await.body;
+        let notice = &document["paths"]["/Accounts/{accountSid}/VoiceNotices"]["post"];
+        assert_eq!(notice["summary"], summary, "{path} {browser}");
+    }
 }
 
 #[tokio::test]

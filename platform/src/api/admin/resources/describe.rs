@@ -47,7 +47,7 @@ pub(super) fn register(registry: &mut Registry) {
     for collection in &COLLECTIONS {
         collection.tag.register(registry);
         let names = OF_COLLECTION.map(|part| format!("{}{part}", collection.schema));
-        for name in names {
+        for name in names.into_iter().chain(new_schema(collection)) {
             // Its place; `put_schemas` fills it.
             registry.schemas.insert(name, MetaSchema::new("object"));
         }
@@ -158,16 +158,21 @@ fn schema(name: &str, part: &str) -> MetaSchemaRef {
     MetaSchemaRef::Reference(format!("{name}{part}"))
 }
 
+/// The name of the create request's schema, if the collection has that operation.
+fn new_schema(collection: &Collection) -> Option<String> {
+    let creates = collection.operations().any(|operation| operation == Operation::Create);
+    creates.then(|| format!("New{}", collection.schema))
+}
+
 fn text() -> MetaMediaType {
     MetaMediaType { content_type: YAML, schema: String::schema_ref() }
 }
 
 fn request(collection: &Collection, operation: Operation) -> Option<MetaRequest> {
-    let schema = schema(collection.schema, "Document");
-    let document = MetaMediaType { content_type: JSON, schema };
+    let json = |schema| MetaMediaType { content_type: JSON, schema };
     let content = match operation {
-        Operation::Put => vec![document, text()],
-        Operation::Create => vec![document],
+        Operation::Put => vec![json(schema(collection.schema, "Document")), text()],
+        Operation::Create => vec![json(MetaSchemaRef::Reference(new_schema(collection)?))],
         Operation::List | Operation::Get | Operation::Delete | Operation::Detach => return None,
     };
     Some(MetaRequest { description: None, content, required: operation == Operation::Put })
@@ -260,8 +265,24 @@ pub(in crate::api) fn put_schemas(document: &mut Value) {
         for (part, schema) in own {
             schemas.insert(format!("{}{part}", collection.schema), schema);
         }
+        if let Some(name) = new_schema(collection) {
+            let schema = without_sid(schemas[&format!("{}Document", collection.schema)].clone());
+            schemas.insert(name, schema);
+        }
     }
     schemas.insert(CHANGES.to_owned(), changes());
+}
+
+/// A create request has no `sid`, which is the document's only required field.
+fn without_sid(mut document: Value) -> Value {
+    document["description"] = json!("The resource to create. The server generates its `sid`.");
+    if let Some(properties) = document["properties"].as_object_mut() {
+        properties.remove("sid");
+    }
+    if let Some(schema) = document.as_object_mut() {
+        schema.remove("required");
+    }
+    document
 }
 
 fn resource(document: &Value) -> Value {
