@@ -28,7 +28,8 @@ pub(super) fn types(api: &Api<'_>) -> String {
     for wanted in [true, false] {
         for (name, schema) in api.schemas.iter().filter(|(_, schema)| is_record(schema) == wanted) {
             out += "\n\n";
-            out += &if wanted { record(name, schema, "TypedDict") } else { other(name, schema) };
+            out +=
+                &if wanted { record(name, schema, "TypedDict") } else { other(api, name, schema) };
         }
     }
     out
@@ -102,14 +103,19 @@ fn record(name: &str, schema: &Value, base: &str) -> String {
 }
 
 /// What is no object with fields of its own: a name for other types, or one object and more.
-fn other(name: &str, schema: &Value) -> String {
+fn other(api: &Api<'_>, name: &str, schema: &Value) -> String {
     let parts: Vec<&Value> = schema["allOf"].as_array().into_iter().flatten().collect();
     if let [own, base] = parts[..]
         && let Some(base) = referred(base)
     {
         let mut own = own.clone();
         own["description"] = schema["description"].clone();
-        return record(name, &own, &base);
+        // An object without fields is a plain dict, and a class that extends it is no TypedDict.
+        let has_fields = api
+            .schemas
+            .iter()
+            .any(|(name, schema)| *name == base && schema["properties"].is_object());
+        return record(name, &own, if has_fields { &base } else { "TypedDict" });
     }
     let kind = match type_of(schema, "\"") {
         quoted if quoted.starts_with('"') => format!("Union[{quoted}]"), // else it were a text
