@@ -16,6 +16,7 @@ use crate::ports::Centre;
 use crate::ports::{Clock, Conversations, Events, Ids, Mailer, Objects, Poke, Random};
 use crate::recordings::RecordingContext;
 use crate::request_log::RequestLog;
+use crate::requests::cache::RequestCache;
 use crate::requests::capacity::QueueCapacity;
 use crate::secrets;
 use crate::secrets::Keyring;
@@ -92,6 +93,7 @@ struct Inner {
     batch_room: BatchRoom,
     rotation: Rotation,
     queue_capacity: QueueCapacity,
+    request_cache: RequestCache,
     trunks: Trunks,
     /// The version of the directory in force, for those who follow it.
     moved: watch::Sender<i64>,
@@ -135,6 +137,7 @@ impl App {
             batch_room: BatchRoom::default(),
             rotation: Rotation::default(),
             queue_capacity: QueueCapacity::default(),
+            request_cache: RequestCache::default(),
             trunks: Trunks::default(),
             moved: watch::Sender::new(-1),
             sip_traces,
@@ -171,6 +174,11 @@ impl App {
     /// Room in accounts' queues.
     pub(crate) fn queue_capacity(&self) -> &QueueCapacity {
         &self.0.queue_capacity
+    }
+
+    /// The requests of calls in progress.
+    pub(crate) fn request_cache(&self) -> &RequestCache {
+        &self.0.request_cache
     }
 
     /// The database.

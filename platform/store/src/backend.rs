@@ -1,7 +1,10 @@
 //! What differs between the databases.
-use std::time::Duration;
+use std::{collections::HashSet, fmt::Write as _, hash::Hash, time::Duration};
 
-use sea_orm::{ConnectionTrait, TryGetableMany};
+use sea_orm::{
+    ActiveModelTrait, ConnectionTrait, EntityName, EntityTrait, IdenStatic, Iterable,
+    TryGetableMany,
+};
 use sea_orm::{DbBackend, SqliteTransactionMode, Statement, TransactionOptions, Value};
 
 use crate::{StoreError, Unavailability};
@@ -9,6 +12,9 @@ use crate::{StoreError, Unavailability};
 /// Longer than the server lets a statement take: reached only where the server, or the way to it, is
 /// silently gone.
 const READ_LIMIT: Duration = Duration::from_secs(12);
+
+/// Rows of one `INSERT`. SQLite takes 32,766 parameters.
+const INSERT_ROWS: usize = 256;
 
 /// A read that a loop goes round with: one whose answer never comes must not stop the loop. (The
 /// driver sets no keep-alive, so a connection to a machine that vanished may wait for ever.)
@@ -39,7 +45,7 @@ pub(crate) fn statement(backend: DbBackend, sql: &str, values: Vec<Value>) -> St
     let mut numbered = String::with_capacity(sql.len() + values.len());
     for (index, part) in sql.split('?').enumerate() {
         if index > 0 {
-            numbered.push_str(&format!("${index}"));
+            let _ = write!(numbered, "${index}");
         }
         numbered.push_str(part);
     }
@@ -53,8 +59,11 @@ pub(crate) fn rows<const COLUMNS: usize>(
     rows: impl Iterator<Item = [Value; COLUMNS]>,
     empty: &[Value; COLUMNS],
 ) -> (String, Vec<Value>) {
-    let mut values: Vec<Value> = rows.flatten().collect();
-    let count = values.len() / COLUMNS;
+    pad(rows.flatten().collect(), empty)
+}
+
+fn pad(mut values: Vec<Value>, empty: &[Value]) -> (String, Vec<Value>) {
+    let count = values.len() / empty.len();
     let mut padded = 1;
     while padded < count {
         padded *= 4;
@@ -62,8 +71,57 @@ pub(crate) fn rows<const COLUMNS: usize>(
     for _ in count..padded {
         values.extend(empty.iter().cloned());
     }
-    let row = format!("({})", ["?"; COLUMNS].join(", "));
+    let row = format!("({})", vec!["?"; empty.len()].join(", "));
     (vec![row; padded].join(", "), values)
+}
+
+/// Runs an `UPDATE … FROM given`, where `given` has these `columns` and `rows`, and returns the `id`
+/// of each changed row. It must join on a column, so that it passes over the padding of nulls.
+pub(crate) async fn update_from<K: TryGetableMany + Eq + Hash, const COLUMNS: usize>(
+    tx: &impl ConnectionTrait,
+    columns: &str,
+    rows: Vec<[Value; COLUMNS]>,
+    update: &str,
+) -> Result<HashSet<K>, StoreError> {
+    let Some(first) = rows.first() else { return Ok(HashSet::new()) };
+    let empty = first.each_ref().map(Value::as_null);
+    let (rows, values) = self::rows(rows.into_iter(), &empty);
+    let sql = format!("WITH given ({columns}) AS (VALUES {rows}) {update} RETURNING id");
+    Ok(query(tx, &sql, values).await?.into_iter().collect())
+}
+
+/// Inserts rows with few distinct statements, as [`rows`] does. All must set the same columns, and
+/// the first of these must not be null.
+pub(crate) async fn insert_all<A: ActiveModelTrait + Send>(
+    tx: &impl ConnectionTrait,
+    rows: Vec<A>,
+) -> Result<(), StoreError> {
+    for statement in inserts(tx.get_database_backend(), rows) {
+        tx.execute_raw(statement).await?;
+    }
+    Ok(())
+}
+
+fn inserts<A: ActiveModelTrait>(backend: DbBackend, mut rows: Vec<A>) -> Vec<Statement> {
+    let Some(first) = rows.first() else { return Vec::new() };
+    let columns = <A::Entity as EntityTrait>::Column::iter();
+    let columns: Vec<_> = columns.filter(|column| !first.is_not_set(*column)).collect();
+    let names: Vec<_> = columns.iter().map(|column| format!("\"{}\"", column.as_str())).collect();
+    let (table, names) = (A::Entity::default().table_name(), names.join(", "));
+    let insert = |part: &mut [A]| {
+        let mut values = Vec::with_capacity(part.len() * columns.len());
+        for row in part {
+            values.extend(columns.iter().filter_map(|column| row.take(*column).into_value()));
+        }
+        let empty: Vec<_> = values[..columns.len()].iter().map(Value::as_null).collect();
+        let (rows, values) = pad(values, &empty);
+        let sql = format!(
+            "INSERT INTO \"{table}\" ({names}) SELECT * FROM (VALUES {rows}) AS given \
+             WHERE column1 IS NOT NULL"
+        );
+        statement(backend, &sql, values)
+    };
+    rows.chunks_mut(INSERT_ROWS).map(insert).collect()
 }
 
 /// The condition that `column` is among the rows that `select` picks. On PostgreSQL the rows are

@@ -7,15 +7,11 @@ use std::collections::BTreeMap;
 
 use sea_orm::{
     ActiveValue::{NotSet, Set},
-    ConnectionTrait, EntityTrait, TryGetable, Value,
+    ConnectionTrait, TryGetable, Value,
 };
 use yunling_domain::{AccountId, Micros};
 
-use crate::{
-    StoreError, TimeRange, backend,
-    calls::Cdr,
-    entity::call_tally::{ActiveModel, Entity},
-};
+use crate::{StoreError, TimeRange, backend, calls::Cdr, entity::call_tally::ActiveModel};
 
 /// What is counted together, microseconds.
 pub const QUARTER_US: i64 = 900_000_000;
@@ -67,11 +63,10 @@ pub struct UsageFilter<'a> {
 /// Counts records that are being written.
 pub(crate) async fn note(
     tx: &impl ConnectionTrait,
-    account: &AccountId,
-    records: &[Cdr],
+    records: &[(&AccountId, &Cdr)],
 ) -> Result<(), StoreError> {
-    let mut quarters: BTreeMap<(i64, &str, &str), Usage> = BTreeMap::new();
-    for record in records {
+    let mut quarters: BTreeMap<(&AccountId, i64, &str, &str), Usage> = BTreeMap::new();
+    for &(account, record) in records {
         // A contact-centre call counts once, however many phones it rang. An agent's leg over a trunk
         // is still billable.
         let is_counted = record.role.as_deref().is_none_or(|role| role == "customer");
@@ -80,7 +75,7 @@ pub(crate) async fn note(
         }
         let at = record.started_at.0 - record.started_at.0.rem_euclid(QUARTER_US);
         let usage =
-            quarters.entry((at, record.application.as_str(), record.kind.as_str())).or_default();
+            quarters.entry((account, at, record.application.as_str(), record.kind.as_str())).or_default();
         usage.billable_min += i64::from(record.duration_s.div_ceil(60));
         if is_counted {
             usage.calls += 1;
@@ -88,10 +83,7 @@ pub(crate) async fn note(
             usage.talk_s += i64::from(record.duration_s);
         }
     }
-    if quarters.is_empty() {
-        return Ok(());
-    }
-    let rows = quarters.into_iter().map(|((at, application, kind), usage)| ActiveModel {
+    let rows = quarters.into_iter().map(|((account, at, application, kind), usage)| ActiveModel {
         id: NotSet,
         account: Set(account.to_string()),
         at: Set(at),
@@ -101,9 +93,8 @@ pub(crate) async fn note(
         answered: Set(usage.answered),
         talk_s: Set(usage.talk_s),
         billable_min: Set(usage.billable_min),
-    });
-    Entity::insert_many(rows).exec_without_returning(tx).await?;
-    Ok(())
+    }).collect();
+    backend::insert_all(tx, rows).await
 }
 
 /// The account's quarters with calls, oldest first.

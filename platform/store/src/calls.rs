@@ -9,7 +9,7 @@ use yunling_domain::conversation::ByeType;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 
 use crate::{
-    Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange, call_counts, compare,
+    Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange, backend, call_counts, compare,
     entity::call::{ActiveModel, Column, Entity, Model},
 };
 
@@ -181,15 +181,11 @@ fn narrow<T: TryFrom<i64>>(value: i64, column: &str) -> Result<T, StoreError> {
 /// [`StoreError::Conflict`] where a call has its record already.
 pub(crate) async fn insert(
     tx: &impl ConnectionTrait,
-    account: &AccountId,
-    records: &[Cdr],
+    records: &[(&AccountId, &Cdr)],
 ) -> Result<(), StoreError> {
-    if records.is_empty() {
-        return Ok(());
-    }
-    let rows = records.iter().map(|record| row(account, record));
-    Entity::insert_many(rows).exec_without_returning(tx).await?;
-    call_counts::note(tx, account, records).await
+    let rows = records.iter().map(|(account, record)| row(account, record)).collect();
+    backend::insert_all(tx, rows).await?;
+    call_counts::note(tx, records).await
 }
 
 fn row(account: &AccountId, record: &Cdr) -> ActiveModel {

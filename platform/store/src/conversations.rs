@@ -4,7 +4,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros};
 
 use crate::{
-    RequestKind, StoreError, deflated,
+    RequestKind, StoreError, backend, deflated,
     entity::conversation::{ActiveModel, Column, Entity},
 };
 
@@ -56,10 +56,14 @@ pub struct NewConversation {
 
 pub(crate) async fn insert(
     tx: &impl ConnectionTrait,
-    account: &AccountId,
-    new: &NewConversation,
+    all: &[(&AccountId, &NewConversation)],
 ) -> Result<(), StoreError> {
-    let row = ActiveModel {
+    let rows = all.iter().map(|(account, new)| row(account, new)).collect();
+    backend::insert_all(tx, rows).await
+}
+
+fn row(account: &AccountId, new: &NewConversation) -> ActiveModel {
+    ActiveModel {
         id: Set(new.id.to_string()),
         account: Set(account.to_string()),
         application: Set(new.application.to_string()),
@@ -67,9 +71,7 @@ pub(crate) async fn insert(
         started_at: Set(new.started_at.0),
         ended_at: Set(new.ended_at.0),
         story: Set(new.story.0.clone()),
-    };
-    Entity::insert(row).exec_without_returning(tx).await?;
-    Ok(())
+    }
 }
 
 /// The account's conversation of that identifier, once it is over.

@@ -3,7 +3,7 @@
 use std::collections::HashSet;
 
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QuerySelect,
+    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter,
     sea_query::OnConflict,
 };
 use yunling_domain::campaign::Rule;
@@ -105,14 +105,11 @@ pub async fn among(
     if numbers.is_empty() {
         return Ok(HashSet::new());
     }
-    let found: Vec<String> = Entity::find()
-        .select_only()
-        .column(Column::Number)
-        .filter(Column::Account.eq(account.as_str()))
-        .filter(Column::Number.is_in(numbers.iter().copied()))
-        .into_tuple()
-        .all(connection)
-        .await?;
+    let rows = numbers.iter().map(|number| [sea_orm::Value::from(*number)]);
+    let (rows, mut values) = backend::rows(rows, &[None::<String>.into()]);
+    values.push(account.as_str().into());
+    let sql = format!("SELECT number FROM do_not_call WHERE number IN (VALUES {rows}) AND account = ?");
+    let found: Vec<String> = backend::query(connection, &sql, values).await?;
     Ok(found.into_iter().collect())
 }
 

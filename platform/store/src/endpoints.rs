@@ -230,6 +230,18 @@ pub mod platform_side {
         Ok(Some(row.id))
     }
 
+    /// Whether the account has a disabled receiver or address.
+    ///
+    /// # Errors
+    /// Those of a read.
+    pub async fn is_any_disabled(
+        connection: &impl ConnectionTrait,
+        account: &AccountId,
+    ) -> Result<bool, StoreError> {
+        let own = Entity::find().filter(Column::Account.eq(account.as_str()));
+        Ok(own.filter(Column::DisabledAt.is_not_null()).one(connection).await?.is_some())
+    }
+
     /// Puts a receiver and its address back into use, where they were disabled. Gives those that
     /// were.
     ///

@@ -88,4 +88,4 @@ pub use open::{Copies, Migrate, OpenOptions};
 pub use other_nodes::{OtherNodes, Sleeper};
 pub use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction};
 pub use store::{JobPool, Store};
-pub use writer::{BULK_ROWS, BulkStopped, Lane, Writer};
+pub use writer::{BULK_ROWS, BulkStopped, Lane, Merge, Urgency, Writer};

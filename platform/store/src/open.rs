@@ -90,6 +90,8 @@ const ACQUIRE: Duration = Duration::from_secs(10);
 /// How long a PostgreSQL server may take to give a connection. A server that restarts is waited for
 /// within it; one that is away for longer is told to whoever waits.
 const ACQUIRE_FROM_SERVER: Duration = Duration::from_secs(3);
+/// A reader's connection that was idle for this long is checked before use.
+const CHECK_AFTER: Duration = Duration::from_millis(250);
 /// How long a statement waits for a row that another transaction has changed. Longer than
 /// PostgreSQL takes to see a deadlock (1 s), shorter than an operation may last.
 const LOCK_TIMEOUT_MS: u64 = 5_000;
@@ -284,11 +286,21 @@ pub(crate) async fn postgres(
     purpose: Use,
 ) -> Result<DatabaseConnection, StoreError> {
     let pool: Result<PgPool, sqlx::Error> = pool_with(limits(purpose))
+        .test_before_acquire(false)
+        .before_acquire(|connection, used| Box::pin(check_if_idle(connection, used.idle_for)))
         .max_connections(connections.max(1))
         .connect_with(named(server))
         .await;
     pool.map(SqlxPostgresConnector::from_sqlx_postgres_pool)
         .map_err(|error| StoreError::from_sqlx(&error))
+}
+
+/// The pool checks a connection when it comes back. A second check would double the time of a read.
+async fn check_if_idle(connection: &mut PgConnection, idle: Duration) -> Result<bool, sqlx::Error> {
+    if idle >= CHECK_AFTER {
+        sqlx::Connection::ping(connection).await?;
+    }
+    Ok(true)
 }
 
 /// A pool for the job library, beside the writer.

@@ -7,7 +7,7 @@ use serde_json::Value;
 use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
 
 use crate::{
-    Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange, compare,
+    Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange, backend, compare,
     entity::{
         attempt, batch, campaign,
         request::{ActiveModel, Column, Entity, Model},
@@ -177,6 +177,23 @@ pub async fn set_state(
         .exec(tx)
         .await?;
     if changed.rows_affected == 0 { Err(StoreError::NotFound("request")) } else { Ok(()) }
+}
+
+/// Marks requests as finished.
+///
+/// # Errors
+/// Those of a write.
+pub async fn finish_all(
+    tx: &impl ConnectionTrait,
+    requests: &[(&AccountId, &RequestId)],
+) -> Result<(), StoreError> {
+    let mut rows: Vec<[sea_orm::Value; 2]> = Vec::new();
+    for (account, id) in requests {
+        rows.push([id.as_str().into(), account.as_str().into()]);
+    }
+    let update = "UPDATE request SET state = 'finished' FROM given \
+                  WHERE id = new_id AND account || '' = new_account";
+    backend::update_from::<String, 2>(tx, "new_id, new_account", rows, update).await.map(drop)
 }
 
 /// The account's request of that identifier.

@@ -4,9 +4,11 @@
 #![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
 
 use std::collections::BTreeSet;
+use std::sync::atomic::Ordering;
 
 use crate::support::operator::Operator;
 use crate::support::phones::{assert_nobody_was_called_twice, phones};
+use crate::support::round_trips::RoundTrips;
 use crate::support::tenant::{ACCOUNT, APPID, TOKEN};
 use crate::support::world::{Plan, World};
 use crate::support::{PATIENCE, batch};
@@ -14,6 +16,7 @@ use base64::prelude::{BASE64_STANDARD, Engine as _};
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
+use yunling_store::test_database;
 
 /// Manners of the fake network's handsets, and the `result` and `reason` that each leads to.
 const MANNERS: [(&str, &str, &str); 6] = [
@@ -25,6 +28,8 @@ const MANNERS: [(&str, &str, &str); 6] = [
     ("16", "0", ""),
 ];
 const NUMBERS: usize = 240;
+/// Round trips a second with which a node polls while a batch runs.
+const POLLS_PER_S: usize = 200;
 /// Entries that are no numbers, and what they are as callbacks echo them.
 const NO_NUMBERS: [(&str, &str); 4] = [
     ("x1", "x1"),
@@ -101,6 +106,32 @@ async fn every_number_has_one_result() {
     let expected: BTreeSet<&str> = wanted.iter().map(|(to, _)| to.as_str()).collect();
     assert_eq!(called, expected);
     Operator::of(&world.node).wait_for_job("feed_batches").await;
+}
+
+#[ignore = "needs PostgreSQL: the suite calls_batch_postgres runs it"]
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_call_takes_few_round_trips_to_postgresql() {
+    const CALLS: usize = 600;
+    let database = test_database::fresh_on(&std::env::var(test_database::VARIABLE).unwrap()).await;
+    let (counts, url) = RoundTrips::of(&database).await;
+    let settings = json!({ "database": { "url": url } });
+    let world = World::start(Plan { settings, tenant: Some(&lines(400)), ..Plan::default() }).await;
+    let to: Vec<String> = (0..CALLS).map(|index| number(index, "00")).collect();
+    counts.writer.store(0, Ordering::Relaxed);
+    counts.others.store(0, Ordering::Relaxed);
+    let began = std::time::Instant::now();
+
+    let id = batch::send(&world.api, &to, &json!({})).await;
+    world.customer.wait_for_count(CALLS, 2 * PATIENCE).await;
+
+    let writer = counts.writer.load(Ordering::Relaxed);
+    let others = counts.others.load(Ordering::Relaxed);
+    // Jobs and sweeps poll at a fixed rate, so a slow machine is allowed more of them.
+    let polls = POLLS_PER_S * (began.elapsed().as_secs() as usize + 1);
+    eprintln!("{CALLS} calls: {writer} by the writer, {others} by others, {polls} allowed as polls");
+    assert!((1..=4 * CALLS).contains(&writer), "{writer} round trips by the writer");
+    assert!(others <= CALLS + polls, "{others} round trips by readers and jobs");
+    batch::all_done(&world, &id, &to).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -47,7 +47,7 @@ pub(crate) async fn disable_address(
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Address {
     receiver: i64,
-    account: AccountId,
+    pub(super) account: AccountId,
     url: String,
 }
 

@@ -1,64 +1,57 @@
 //! The task that looks at the outbox, claims what may go, and keeps the lanes.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
 use tokio::sync::Notify;
 use tokio::task::{Id, JoinError, JoinSet};
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
-use tracing::Instrument as _;
-use tracing::field::Empty;
-use yunling_app::callbacks::{self, DisableCause};
-use yunling_app::{App, trace_context};
+use yunling_app::App;
 use yunling_domain::Micros;
 use yunling_store::deliveries::Delivery;
-use yunling_store::deliveries::platform_side::{self, Due, Waiting};
-use yunling_store::{Lane, StoreError, trace_contexts};
+use yunling_store::deliveries::platform_side::{self, Due};
+use yunling_store::{Lane, StoreError};
 
-use super::acknowledged::{Acknowledgements, Fact};
+use super::attempt::{self, Ended};
+use super::claimed_ahead::{ClaimedAhead, FAST_MS};
 use super::lanes::Lanes;
-use super::record::{self, Record};
-use super::schedule::{self, JITTER_PER_MILLE, Next, Outcome};
-use super::sender::{self, Sender};
+use super::sender::Sender;
 use super::wakes::Wakes;
 use super::{DeliverySettings, claim_ms, millis};
-use super::{alarm, current_url, hold_back};
 
 /// Rows of one receiver that one window reads: more than a lane is wide, because first attempts of
 /// one conversation wait for each other and must not hide another conversation's.
 const WINDOW_PER_ENDPOINT: u64 = 32;
+/// The same while a receiver is fast enough for [`ClaimedAhead`].
+const WINDOW_PER_FAST_ENDPOINT: u64 = 128;
+/// While this many acknowledgements wait to be written, nothing is claimed.
+const MAX_UNRECORDED: usize = 4_096;
 /// Receivers of one window.
 const WINDOW_ENDPOINTS: u64 = 256;
 /// Rows that one window reads at most; a body is some 500 bytes.
 const WINDOW_ROWS: u64 = 4_096;
 /// Windows of one look at most; the next look goes on behind them.
 const WINDOWS: usize = 16;
+/// How long a stop waits at least for acknowledgements to be written, milliseconds.
+const RECORD_AT_STOP_MS: u64 = 1_000;
 /// After the database failed, it is looked at again after this time, milliseconds.
 const LOOK_AGAIN_MS: u64 = 1_000;
-
-/// How one delivery's task ended.
-#[derive(Debug)]
-struct Ended {
-    id: String,
-    /// None where the receiver was not asked.
-    answered: Option<bool>,
-    /// The endpoint and the time of the next attempt.
-    due_again: Option<(i64, Micros)>,
-    /// The endpoint and the end of the pause that it asked for.
-    pause: Option<(i64, Micros)>,
-}
 
 /// The state of the task.
 pub(super) struct Deliverer {
     app: App,
     sender: Sender,
-    acknowledgements: Acknowledgements,
     lanes: Lanes,
+    ahead: ClaimedAhead,
     wakes: Wakes,
     running: JoinSet<Ended>,
-    /// Which delivery a task has, for the case that it panics.
-    tasks: HashMap<Id, String>,
+    /// The delivery and the endpoint of each running task.
+    tasks: HashMap<Id, (String, i64)>,
+    /// Writes acknowledgements, after their seats are free.
+    recording: JoinSet<()>,
+    /// The delivery of each recording task.
+    unrecorded: HashMap<Id, String>,
     /// The receiver behind which the next window begins.
     above: i64,
     /// Whether deliveries are due that had no seat at the last look.
@@ -79,13 +72,15 @@ impl Deliverer {
         settings: &DeliverySettings,
     ) -> Self {
         Self {
-            acknowledgements: Acknowledgements::start(app.clone()),
             app,
             sender,
             lanes,
             wakes,
             running: JoinSet::new(),
             tasks: HashMap::new(),
+            ahead: ClaimedAhead::default(),
+            recording: JoinSet::new(),
+            unrecorded: HashMap::new(),
             above: 0,
             others_wait: false,
             sweep_at: Instant::now(),
@@ -103,12 +98,22 @@ impl Deliverer {
                 biased;
                 () = stopping.cancelled() => break,
                 Some(ended) = self.running.join_next_with_id() => {
+                    let mut freed = 1;
                     self.finish(ended);
                     // All that have ended give back their seats before one look fills them.
                     while let Some(ended) = self.running.try_join_next_with_id() {
+                        freed += 1;
                         self.finish(ended);
                     }
-                    if !self.others_wait {
+                    let before = self.lanes.in_flight();
+                    self.send_ahead().await;
+                    if !self.others_wait || self.lanes.in_flight() >= before + freed {
+                        continue;
+                    }
+                }
+                Some(recorded) = self.recording.join_next_with_id() => {
+                    self.unrecorded.remove(&recorded.map_or_else(|error| error.id(), |(task, ())| task));
+                    if self.unrecorded.len() != MAX_UNRECORDED - 1 {
                         continue;
                     }
                 }
@@ -126,7 +131,7 @@ impl Deliverer {
     fn wake_at(&mut self) -> Instant {
         let near = self.wakes.wait_ms(self.app.clock().now());
         let near = near.map(|wait_ms| Instant::now() + millis(wait_ms));
-        near.map_or(self.sweep_at, |near| near.min(self.sweep_at))
+        near.into_iter().chain(self.ahead.expires_at()).fold(self.sweep_at, Instant::min)
     }
 
     /// Claims what is due and has a seat, and sends it on its way.
@@ -134,12 +139,13 @@ impl Deliverer {
         if self.sweep_at <= Instant::now() {
             self.sweep_at = Instant::now() + millis(self.sweep_ms);
         }
+        self.send_ahead().await;
         self.others_wait = false;
         // Once round all receivers, from where the last look stopped.
         let from = self.above;
         let mut wrapped = from == 0;
         for _ in 0..WINDOWS {
-            if !self.lanes.has_room() {
+            if !self.lanes.has_room() || self.unrecorded.len() >= MAX_UNRECORDED {
                 self.others_wait = true;
                 break;
             }
@@ -160,16 +166,18 @@ impl Deliverer {
     async fn window(&mut self) -> Result<Option<i64>, StoreError> {
         let now = self.app.clock().now();
         self.lanes.resume(now);
+        let per_endpoint =
+            if self.ahead.is_any_fast() { WINDOW_PER_FAST_ENDPOINT } else { WINDOW_PER_ENDPOINT };
         let wanted = Due {
             now,
-            per_endpoint: WINDOW_PER_ENDPOINT,
+            per_endpoint,
             endpoints: WINDOW_ENDPOINTS,
             limit: WINDOW_ROWS,
             above: self.above,
-            exclude: self.lanes.full(),
+            exclude: [self.lanes.full(), self.ahead.endpoints()].concat(),
             exclude_accounts: self.lanes.full_accounts(),
         };
-        let due = platform_side::due(self.app.store().reader(), &wanted).await?;
+        let mut due = platform_side::due(self.app.store().reader(), &wanted).await?;
         if !due.deliveries.is_empty() {
             // Another node may have changed the URL or the signing secret just now.
             self.app.refresh_in_cluster().await?;
@@ -177,18 +185,33 @@ impl Deliverer {
         let may_be_more = !wanted.exclude.is_empty()
             || !wanted.exclude_accounts.is_empty()
             || due.go_on_above.is_some()
-            || due.deliveries.len() as u64 >= WINDOW_PER_ENDPOINT;
+            || due.deliveries.len() as u64 >= per_endpoint;
+        if !due.deliveries.is_empty() {
+            // A claim may run out while the database is too slow to take the acknowledgement.
+            let unrecorded: HashSet<&String> = self.unrecorded.values().collect();
+            due.deliveries.retain(|delivery| !unrecorded.contains(&delivery.caused.id));
+        }
         let picked = self.lanes.pick(due.deliveries);
-        self.others_wait |= picked.others_wait || may_be_more;
-        if !picked.now.is_empty() {
-            self.claim(picked.now, now.plus_ms(self.claim_ms)).await?;
+        let waiting = picked.rest.len();
+        let rest = picked.rest.into_iter().filter(|one| self.lanes.is_unconstrained(one));
+        let ahead = self.ahead.choose(rest);
+        self.others_wait |= picked.others_wait && ahead.len() < waiting || may_be_more;
+        if !picked.now.is_empty() || !ahead.is_empty() {
+            self.claim(picked.now, ahead, now.plus_ms(self.claim_ms)).await?;
         }
         Ok(due.go_on_above)
     }
 
-    async fn claim(&mut self, picked: Vec<Delivery>, until: Micros) -> Result<(), StoreError> {
+    /// Claims `picked`, which have seats, and `ahead`, which wait for them.
+    async fn claim(
+        &mut self,
+        picked: Vec<Delivery>,
+        ahead: Vec<Delivery>,
+        until: Micros,
+    ) -> Result<(), StoreError> {
+        let began = Instant::now();
         let wanted: Vec<(String, i64)> =
-            picked.iter().map(|delivery| (delivery.caused.id.clone(), delivery.version)).collect();
+            picked.iter().chain(&ahead).map(|one| (one.caused.id.clone(), one.version)).collect();
         let claimed = self
             .app
             .store()
@@ -218,26 +241,68 @@ impl Deliverer {
                 self.lanes.leave(&delivery.caused.id, None);
             }
         }
+        for delivery in ahead.into_iter().filter(|delivery| taken.contains(&delivery.caused.id)) {
+            self.ahead.add(delivery, began);
+        }
+        self.send_ahead().await;
         Ok(())
     }
 
+    /// Fills free seats with deliveries that are claimed already.
+    async fn send_ahead(&mut self) {
+        let stale = self.ahead.take_stale(Instant::now());
+        self.give_back(stale).await;
+        let mut seated = Vec::new();
+        for endpoint in self.ahead.endpoints() {
+            self.ahead.offer(endpoint, |deliveries| {
+                let picked = self.lanes.pick(deliveries);
+                seated.extend(picked.now);
+                picked.rest
+            });
+        }
+        for delivery in seated {
+            self.send(delivery);
+        }
+    }
+
+    async fn give_back(&mut self, unsent: Vec<Delivery>) {
+        if unsent.is_empty() {
+            return;
+        }
+        self.others_wait = true;
+        let given = self.app.store().writer().write(Lane::Live, move |tx| {
+            Box::pin(async move { platform_side::give_back(tx, &unsent).await })
+        });
+        if let Err(error) = given.await {
+            tracing::warn!(%error, "unsent callbacks wait until their claims run out");
+        }
+    }
+
     fn send(&mut self, delivery: Delivery) {
-        let id = delivery.caused.id.clone();
-        let by = Means {
-            app: self.app.clone(),
-            sender: self.sender.clone(),
-            acknowledgements: self.acknowledgements.clone(),
-        };
-        let task = self.running.spawn(traced(by, delivery));
-        self.tasks.insert(task.id(), id);
+        let of = (delivery.caused.id.clone(), delivery.endpoint_id);
+        let task =
+            self.running.spawn(attempt::traced(self.app.clone(), self.sender.clone(), delivery));
+        self.tasks.insert(task.id(), of);
     }
 
     /// One delivery's task has ended: its seat is free.
     fn finish(&mut self, ended: Result<(Id, Ended), JoinError>) {
+        let task = ended.as_ref().map_or_else(JoinError::id, |(task, _)| *task);
+        let (id, endpoint) = self.tasks.remove(&task).unwrap_or_default();
         match ended {
-            Ok((task, ended)) => {
-                self.tasks.remove(&task);
-                self.lanes.leave(&ended.id, ended.answered);
+            Ok((_, ended)) => {
+                self.lanes.leave(&id, ended.answered);
+                let latency_ms = ended.acknowledged.as_ref().map(|record| record.attempt.latency_ms);
+                let is_fast = latency_ms.is_some_and(|ms| ms <= FAST_MS);
+                self.ahead.answered(endpoint, is_fast, Instant::now());
+                if let Some(record) = ended.acknowledged {
+                    let app = self.app.clone();
+                    let task = self.recording.spawn(async move {
+                        // A failure is logged, and the callback is sent again.
+                        let _ = attempt::write(&app, &record).await;
+                    });
+                    self.unrecorded.insert(task.id(), id);
+                }
                 if let Some((endpoint, until)) = ended.pause {
                     self.lanes.pause(endpoint, until);
                 }
@@ -246,7 +311,6 @@ impl Deliverer {
                 }
             }
             Err(error) => {
-                let id = self.tasks.remove(&error.id()).unwrap_or_default();
                 self.lanes.leave(&id, None);
                 metrics::counter!("yunling_delivery_attempts_total", "outcome" => "panicked")
                     .increment(1);
@@ -262,6 +326,8 @@ impl Deliverer {
 
     async fn wind_down(mut self) {
         let until = Instant::now() + millis(self.finish_ms);
+        let unsent = self.ahead.take_all();
+        let _ = tokio::time::timeout_at(until, self.give_back(unsent)).await;
         while let Ok(Some(ended)) =
             tokio::time::timeout_at(until, self.running.join_next_with_id()).await
         {
@@ -274,193 +340,8 @@ impl Deliverer {
             );
         }
         self.running.shutdown().await;
-    }
-}
-
-/// What an attempt needs.
-struct Means {
-    app: App,
-    sender: Sender,
-    acknowledgements: Acknowledgements,
-}
-
-/// [`attempt`] as a part of the trace of the call that caused the callback.
-async fn traced(by: Means, delivery: Delivery) -> Ended {
-    if !trace_context::is_on() {
-        return Box::pin(attempt(by, delivery)).await;
-    }
-    let id = &delivery.caused.id;
-    let parent = trace_contexts::platform_side::get(by.app.store().reader(), id).await;
-    let span = tracing::info_span!(
-        "callback",
-        method = "POST",
-        delivery = %id,
-        account = %delivery.account,
-        conversation = delivery.caused.conversation_id.as_ref().map(|id| id.as_str()),
-        attempt = delivery.tries + 1,
-        status = Empty,
-        why = Empty,
-        server.address = Empty,
-        trace_id = Empty,
-    );
-    // Where it cannot be read the callback has a trace of its own.
-    trace_context::adopt(&span, parent.ok().flatten().as_deref());
-    Box::pin(attempt(by, delivery)).instrument(span).await
-}
-
-/// One attempt at one delivery, from the POST to the record.
-async fn attempt(by: Means, mut delivery: Delivery) -> Ended {
-    let Means { app, sender, acknowledgements } = by;
-    if let Err(error) = current_url::follow(&app, &mut delivery).await {
-        let id = delivery.caused.id;
-        tracing::warn!(delivery = id, %error, "failed to store a callback's new URL; it will be retried");
-        return Ended { id, answered: None, due_again: None, pause: None };
-    }
-    let directory = app.directory();
-    let application = directory.application(&delivery.account, &delivery.caused.application);
-    let secrets = application.map(|application| &application.webhook_secrets[..]);
-    let report = sender.send(&delivery, secrets, app.clock().now()).await;
-    if trace_context::is_on() {
-        let span = tracing::Span::current();
-        span.record("status", report.attempt.status.map(i64::from));
-        let url = url::Url::parse(&delivery.caused.url).ok();
-        span.record("server.address", url.as_ref().and_then(url::Url::host_str));
-        span.record("why", report.attempt.error.as_deref());
-    }
-    let extra_tried = extra_tried(&app, &delivery).await;
-    let (outcome, retry_after_ms) = (report.outcome, report.retry_after_ms);
-    let next = schedule::next(delivery.tries, extra_tried, outcome, retry_after_ms, jitter(&app));
-    let latency_s = f64::from(report.attempt.latency_ms) / 1_000.0;
-    metrics::histogram!("yunling_delivery_attempt_seconds").record(latency_s);
-    metrics::histogram!("yunling_delivery_attempt_duration_seconds").record(latency_s);
-    let ended_at = app.clock().now();
-    // The claim gave it the next version.
-    let version = delivery.version + 1;
-    let record = Record { version, attempt: report.attempt, next, ended_at, delivery };
-    let written = write(&app, &acknowledgements, &record).await;
-    tell(&record, written.as_ref().err());
-    if written.is_ok() && next == Next::Disable {
-        let delivery = &record.delivery;
-        callbacks::mail_disabled(&app, &delivery.account, &delivery.caused.url, DisableCause::Gone);
-        hold_back_address(&app, delivery).await;
-    }
-    let status = record.attempt.status;
-    let pause_ms = schedule::pause_ms(status, retry_after_ms);
-    Ended {
-        id: record.delivery.caused.id,
-        answered: (outcome != Outcome::Unsigned)
-            .then_some(report.answered && !schedule::is_overload(status)),
-        pause: pause_ms.map(|ms| (record.delivery.endpoint_id, ended_at.plus_ms(ms))),
-        due_again: written.ok().flatten().map(|at| (record.delivery.endpoint_id, at)),
-    }
-}
-
-/// Gives when the delivery is due again, if it is.
-async fn write(
-    app: &App,
-    acknowledgements: &Acknowledgements,
-    record: &Record,
-) -> Result<Option<Micros>, StoreError> {
-    if record.next == Next::Delivered {
-        match acknowledgements.note(Fact::of(record)).await {
-            Ok(()) => return Ok(None),
-            Err(error) if error.is_transient() => return Err(error),
-            Err(error) => tracing::debug!(%error, "an acknowledged callback is written for itself"),
-        }
-    }
-    record::write(app, record).await
-}
-
-/// Whether this round had the extra try. Where that cannot be read, the longer wait is taken.
-async fn extra_tried(app: &App, delivery: &Delivery) -> bool {
-    if delivery.tries == 0 {
-        return false;
-    }
-    let id = &delivery.caused.id;
-    match platform_side::first_of_round(app.store().reader(), id, delivery.tries).await {
-        Ok(first) => first.as_ref().is_some_and(sender::had_no_connection),
-        Err(error) => {
-            tracing::warn!(delivery = id, %error, "the attempts of this round were not read");
-            false
-        }
-    }
-}
-
-/// All that waits for the same address will be answered the same.
-async fn hold_back_address(app: &App, delivery: &Delivery) {
-    let what =
-        Waiting { endpoint_id: delivery.endpoint_id, url: Some(delivery.caused.url.clone()) };
-    match hold_back::run(app, &what).await {
-        Ok(held_back) => {
-            tracing::info!(endpoint = what.endpoint_id, held_back, "callbacks were held back");
-        }
-        Err(error) => {
-            tracing::warn!(endpoint = what.endpoint_id, %error, "not all callbacks were held back; the rest is tried");
-        }
-    }
-}
-
-fn jitter(app: &App) -> u16 {
-    let mut bytes = [0; 2];
-    app.random().fill(&mut bytes);
-    u16::from_le_bytes(bytes) % (JITTER_PER_MILLE + 1)
-}
-
-/// Counts and logs an attempt. Never the URL: tenants put keys into its query.
-fn tell(record: &Record, not_written: Option<&StoreError>) {
-    let outcome = match (not_written, record.next) {
-        (Some(_), _) => "not_written",
-        (None, Next::Delivered) => "delivered",
-        (None, Next::After(_)) => "to_be_retried",
-        (None, Next::Postpone(_)) => "unsigned",
-        (None, Next::GiveUp) => "given_up",
-        (None, Next::Disable) => "endpoint_disabled",
-    };
-    metrics::counter!("yunling_delivery_attempts_total", "outcome" => outcome).increment(1);
-    let (delivery, attempt) = (&record.delivery, &record.attempt);
-    let error = attempt.error.as_deref().unwrap_or_default();
-    let id = &delivery.caused.id;
-    match (not_written, record.next) {
-        (Some(unwritten), _) => {
-            tracing::error!(delivery = id, error = %unwritten, "an attempt was not written; it is repeated");
-        }
-        (None, Next::Delivered) => {
-            tracing::debug!(
-                delivery = id,
-                status = attempt.status,
-                latency_ms = attempt.latency_ms,
-                "delivered"
-            );
-        }
-        (None, Next::After(wait_ms)) => {
-            tracing::info!(
-                delivery = id,
-                tries = delivery.tries + 1,
-                wait_ms,
-                error,
-                "to be retried"
-            );
-        }
-        (None, Next::GiveUp) => {
-            tracing::warn!(
-                delivery = id,
-                tries = delivery.tries + 1,
-                error,
-                "given up; it can be re-sent"
-            );
-        }
-        (None, Next::Postpone(wait_ms)) => {
-            tracing::error!(
-                delivery = id,
-                account = %delivery.account,
-                application = %delivery.caused.application,
-                wait_ms,
-                error,
-                "a callback cannot be signed; it waits"
-            );
-        }
-        (None, Next::Disable) => {
-            alarm::tell(&delivery.account, delivery.endpoint_id, "gone", error);
-        }
+        // These receivers have their callbacks, which must not be sent again.
+        let until = until.max(Instant::now() + millis(RECORD_AT_STOP_MS));
+        while let Ok(Some(_)) = tokio::time::timeout_at(until, self.recording.join_next()).await {}
     }
 }

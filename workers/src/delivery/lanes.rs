@@ -59,6 +59,8 @@ struct Seat {
 pub(crate) struct Picked {
     /// To be sent now; they have their seats.
     pub(crate) now: Vec<Delivery>,
+    /// Those that got no seat, each endpoint's in the given order.
+    pub(crate) rest: Vec<Delivery>,
     /// Whether others must wait for a seat.
     pub(crate) others_wait: bool,
 }
@@ -101,6 +103,13 @@ impl Lanes {
         full.chain(self.paused.keys().copied()).collect()
     }
 
+    /// Whether only its endpoint's width can keep a delivery waiting.
+    pub(crate) fn is_unconstrained(&self, delivery: &Delivery) -> bool {
+        self.has_room()
+            && self.seats_of(&delivery.account) < self.account_limit()
+            && !self.paused.contains_key(&delivery.endpoint_id)
+    }
+
     /// Starts nothing for an endpoint before `until`.
     pub(crate) fn pause(&mut self, endpoint: i64, until: Micros) {
         if let Some(end) = self.paused.get_mut(&endpoint) {
@@ -134,14 +143,18 @@ impl Lanes {
             });
             waiting[place].1.push_back(delivery);
         }
-        let mut picked = Picked { now: Vec::new(), others_wait: false };
+        let mut picked = Picked { now: Vec::new(), rest: Vec::new(), others_wait: false };
         while !waiting.is_empty() && self.has_room() {
             waiting.retain_mut(|(endpoint, queue)| {
-                let taken = self.pick_one(*endpoint, queue, &mut picked.others_wait);
+                let taken = self.pick_one(*endpoint, queue, &mut picked.rest);
+                if taken.is_none() {
+                    picked.rest.extend(queue.drain(..));
+                }
                 taken.map(|delivery| picked.now.push(delivery)).is_some()
             });
         }
-        picked.others_wait |= waiting.iter().any(|(_, queue)| !queue.is_empty());
+        picked.rest.extend(waiting.into_iter().flat_map(|(_, queue)| queue));
+        picked.others_wait = !picked.rest.is_empty();
         picked
     }
 
@@ -150,7 +163,7 @@ impl Lanes {
         &mut self,
         endpoint: i64,
         queue: &mut VecDeque<Delivery>,
-        others_wait: &mut bool,
+        passed_over: &mut Vec<Delivery>,
     ) -> Option<Delivery> {
         while let Some(delivery) = queue.front() {
             if self.in_flight.contains_key(&delivery.caused.id) {
@@ -162,8 +175,7 @@ impl Lanes {
             if let Some(conversation) = &head_of
                 && self.heads.contains(&(endpoint, conversation.clone()))
             {
-                *others_wait = true;
-                queue.pop_front();
+                passed_over.extend(queue.pop_front());
                 continue;
             }
             let lane = self.lanes.get(&endpoint).copied().unwrap_or_default();
@@ -174,7 +186,6 @@ impl Lanes {
             let lane_full = lane.in_flight >= self.width(lane) || suspects_full;
             if !self.has_room() || account_full || lane_full || self.paused.contains_key(&endpoint)
             {
-                *others_wait = true;
                 return None;
             }
             let delivery = queue.pop_front()?;

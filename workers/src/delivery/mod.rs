@@ -5,6 +5,8 @@
 mod acknowledged;
 pub(crate) mod alarm;
 mod ask;
+mod attempt;
+mod claimed_ahead;
 mod current_url;
 mod deliverer;
 mod guard;

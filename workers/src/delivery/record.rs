@@ -1,18 +1,15 @@
 //! What an attempt came to, written in one transaction: the attempt, what follows for the delivery,
-//! and what follows for its endpoint. Acknowledged ones come here only where they could not be written
-//! [together](super::acknowledged).
+//! and what follows for its endpoint.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use futures_util::future::BoxFuture;
 use yunling_app::App;
 use yunling_domain::Micros;
 use yunling_store::deliveries::Delivery;
 use yunling_store::deliveries::platform_side::{After, DeliveryAttempt, postpone, record_failure};
-use yunling_store::{DatabaseTransaction, Lane, StoreError};
+use yunling_store::{DatabaseTransaction, Lane, StoreError, Urgency};
 
-use super::acknowledged::{self, Fact};
+use super::acknowledged::Fact;
 use super::alarm;
 use super::schedule::Next;
 
@@ -45,32 +42,14 @@ pub(crate) struct Record {
 /// # Errors
 /// It was not written: the claim runs out and the callback is sent again.
 pub(crate) async fn write(app: &App, record: &Record) -> Result<Option<Micros>, StoreError> {
-    let again = Arc::new(record.clone());
-    keep(app, move |tx| {
-        let record = Arc::clone(&again);
-        Box::pin(async move { apply(tx, &record).await })
-    })
-    .await?;
-    Ok(due_again(record))
-}
-
-/// Carries out `operation`, again and again for a while where the database does not take it.
-pub(super) async fn keep<F>(app: &App, operation: F) -> Result<(), StoreError>
-where
-    F: for<'t> Fn(&'t DatabaseTransaction) -> BoxFuture<'t, Result<(), StoreError>>
-        + Clone
-        + Send
-        + 'static,
-{
     let mut patience = PATIENCE.iter();
     loop {
-        let written = app.store().writer().write_patiently(Lane::Record, operation.clone()).await;
-        match (written, patience.next()) {
+        match (write_once(app, record).await, patience.next()) {
             (Err(error), Some(wait)) if error.is_transient() => {
                 tracing::warn!(%error, "attempts at callbacks were not written yet");
                 tokio::time::sleep(*wait).await;
             }
-            (written, _) => return written,
+            (written, _) => return written.map(|()| due_again(record)),
         }
     }
 }
@@ -82,20 +61,32 @@ fn due_again(record: &Record) -> Option<Micros> {
     }
 }
 
-async fn apply(tx: &DatabaseTransaction, record: &Record) -> Result<(), StoreError> {
-    let delivery = &record.delivery;
-    let id = &delivery.caused.id;
+async fn write_once(app: &App, record: &Record) -> Result<(), StoreError> {
+    let writer = app.store().writer();
     let after = match record.next {
-        Next::Delivered => return acknowledged::write(tx, &[Fact::of(record)]).await,
-        Next::After(wait_ms) => After::Retry(record.ended_at.plus_ms(wait_ms)),
+        Next::Delivered => {
+            return writer.merge(Lane::Record, Urgency::NextTick, Fact::of(record)).await;
+        }
+        Next::After(wait_ms) | Next::Postpone(wait_ms) => {
+            After::Retry(record.ended_at.plus_ms(wait_ms))
+        }
         Next::GiveUp => After::GivenUp,
         Next::Disable => After::HeldBack,
-        Next::Postpone(wait_ms) => {
-            let next_at = record.ended_at.plus_ms(wait_ms);
-            postpone(tx, id, record.version, next_at).await?;
-            return Ok(());
-        }
     };
+    let record = record.clone();
+    writer
+        .write_patiently(Lane::Record, move |tx| {
+            Box::pin(async move { apply(tx, &record, after).await })
+        })
+        .await
+}
+
+async fn apply(tx: &DatabaseTransaction, record: &Record, after: After) -> Result<(), StoreError> {
+    let delivery = &record.delivery;
+    let id = &delivery.caused.id;
+    if let (Next::Postpone(_), After::Retry(next_at)) = (record.next, after) {
+        return postpone(tx, id, record.version, next_at).await.map(drop);
+    }
     // Where the delivery was changed meanwhile (re-sent, held back, claimed by another node), the
     // attempt is kept all the same and the change stands.
     record_failure(tx, id, record.version, &record.attempt, after).await?;

@@ -91,3 +91,29 @@ async fn a_429_pauses_the_whole_receiver_and_no_other() {
     world.delivered(&ids).await;
     deliveries.stop().await;
 }
+
+#[tokio::test]
+async fn a_fast_receiver_that_asks_for_a_pause_is_not_sent_its_backlog() {
+    let (world, receiver) = (World::open().await, Receiver::start(OK).await);
+    let settings = World::settings();
+    let deliveries = world.start_with(&settings);
+    world.cause(vec![world.event("first", &receiver.url())]).await;
+    world.delivered(&["first".to_owned()]).await;
+
+    receiver.answer(Answer::Status(429, "retry-after: 120\r\n", ""));
+    let ids: Vec<String> = (0..100).map(|n| n.to_string()).collect();
+    world.cause(ids.iter().map(|id| world.event(id, &receiver.url())).collect()).await;
+    until("each was either refused or is due as before", async || {
+        let refused = world.count("delivery", "state = 0 AND tries = 1").await;
+        refused > 0 && world.count("delivery", "tries = 0 AND next_at <> created_at").await == 0
+    })
+    .await;
+    let width = settings.callbacks.max_in_flight_per_endpoint as usize;
+    assert!(receiver.count() <= 1 + width, "{} were sent", receiver.count());
+
+    receiver.answer(OK);
+    world.clock.set(world.app.clock().now().plus_ms(133_000));
+    world.delivered(&ids).await;
+    assert!(receiver.count() <= 1 + width + ids.len(), "{} were sent", receiver.count());
+    deliveries.stop().await;
+}

@@ -11,7 +11,7 @@ use yunling_domain::campaign::{Caps, PastCall, Zones};
 use yunling_domain::policy::CalleeFacts;
 use yunling_domain::{AccountId, CallId, Micros, Number};
 use yunling_store::campaigns::platform_side::{hold_callees, past_calls};
-use yunling_store::{ConnectionTrait, RequestKind, StoreError, attempts, calls, do_not_call};
+use yunling_store::{ConnectionTrait, DatabaseTransaction, Lane, Merge, RequestKind, StoreError, Urgency, attempts, calls, do_not_call};
 
 /// The facts for the gate. A call that its callee asks for has none.
 ///
@@ -27,13 +27,54 @@ pub async fn gather(
     if !kind.is_unasked() {
         return Ok(CalleeFacts::default());
     }
-    let reader = app.store().reader();
-    let listed = do_not_call::among(reader, &account.id, &[&to.stored()]).await?;
-    let is_capped = match CapCheck::of(account, kind, to) {
-        Some(check) => check.is_reached(reader, now).await?,
-        None => false,
-    };
-    Ok(CalleeFacts { is_listed: !listed.is_empty(), is_capped })
+    let (to, cap) = (to.stored(), CapCheck::of(account, kind, to));
+    let question = Question { account: account.id.clone(), to, cap, now };
+    if kind == RequestKind::Batch {
+        // Asked by the writer, which answers for all calls of a tick at once.
+        return app.store().writer().merge(Lane::Live, Urgency::NextTick, question).await;
+    }
+    Ok(answer(app.store().reader(), &[question]).await?.pop().unwrap_or_default())
+}
+
+/// What the gate needs to know of one callee.
+struct Question {
+    account: AccountId,
+    to: String,
+    cap: Option<CapCheck>,
+    now: Micros,
+}
+
+impl Merge for Question {
+    type Output = CalleeFacts;
+
+    async fn write_all(
+        tx: &DatabaseTransaction,
+        questions: &[Self],
+    ) -> Result<Vec<CalleeFacts>, StoreError> {
+        answer(tx, questions).await
+    }
+}
+
+async fn answer(
+    connection: &impl ConnectionTrait,
+    questions: &[Question],
+) -> Result<Vec<CalleeFacts>, StoreError> {
+    let mut callees: HashMap<&AccountId, Vec<&str>> = HashMap::new();
+    let mut checks = Vec::new();
+    for question in questions {
+        callees.entry(&question.account).or_default().push(&question.to);
+        checks.push((question.cap.as_ref(), question.now));
+    }
+    let mut listed = HashMap::new();
+    for (account, callees) in callees {
+        listed.insert(account, do_not_call::among(connection, account, &callees).await?);
+    }
+    let capped = reached(connection, &checks).await?;
+    let facts = questions.iter().zip(capped).map(|(question, is_capped)| CalleeFacts {
+        is_listed: listed[&question.account].contains(&question.to),
+        is_capped,
+    });
+    Ok(facts.collect())
 }
 
 /// Calls of the account to these callees since an instant that they had not asked for: those that are over,
@@ -83,28 +124,47 @@ impl CapCheck {
             to: to.stored(),
         })
     }
+}
 
-    /// Whether the callee has had its calls. Until the transaction's end nobody else finds out.
-    ///
-    /// # Errors
-    /// Those of a write.
-    pub async fn refuses(
-        &self,
-        tx: &impl ConnectionTrait,
-        now: Micros,
-    ) -> Result<bool, StoreError> {
+/// For each call that is about to be dialled, whether its callee has had its calls. Until the
+/// transaction's end nobody else finds out.
+///
+/// # Errors
+/// Those of a write.
+pub async fn refusals(
+    tx: &impl ConnectionTrait,
+    calls: &[(Option<&CapCheck>, Micros)],
+) -> Result<Vec<bool>, StoreError> {
+    if calls.iter().any(|(check, _)| check.is_some()) {
         hold_callees(tx).await?;
-        self.is_reached(tx, now).await
     }
+    reached(tx, calls).await
+}
 
-    async fn is_reached(
-        &self,
-        connection: &impl ConnectionTrait,
-        now: Micros,
-    ) -> Result<bool, StoreError> {
-        let since = Caps::known_since(now);
-        let past = past(connection, &self.account, &[&self.to], since).await?;
-        let calls = past.get(&self.to).map_or(&[][..], Vec::as_slice);
-        Ok(self.caps.are_reached(self.zone, calls, now))
+/// Each call that passes counts against the calls after it.
+async fn reached(
+    connection: &impl ConnectionTrait,
+    calls: &[(Option<&CapCheck>, Micros)],
+) -> Result<Vec<bool>, StoreError> {
+    let mut callees: HashMap<&AccountId, (Vec<&str>, Micros)> = HashMap::new();
+    for &(check, now) in calls {
+        let Some(check) = check else { continue };
+        let (numbers, earliest) = callees.entry(&check.account).or_insert((Vec::new(), now));
+        numbers.push(&check.to);
+        *earliest = now.min(*earliest);
     }
+    let mut history = HashMap::new();
+    for (account, (numbers, now)) in callees {
+        history.insert(account, past(connection, account, &numbers, Caps::known_since(now)).await?);
+    }
+    let reached = calls.iter().map(|&(check, now)| {
+        let Some(check) = check else { return false };
+        let past = history.entry(&check.account).or_default().entry(check.to.clone()).or_default();
+        let is_reached = check.caps.are_reached(check.zone, past, now);
+        if !is_reached {
+            past.push(PastCall { at: now, from: None });
+        }
+        is_reached
+    });
+    Ok(reached.collect())
 }

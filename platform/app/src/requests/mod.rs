@@ -1,5 +1,6 @@
 //! What API requests share: field parsing, idempotency, capacity and state changes.
 
+pub mod cache;
 pub(crate) mod capacity;
 pub mod click_spec;
 pub mod condition;

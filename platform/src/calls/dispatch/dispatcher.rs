@@ -5,7 +5,9 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use futures_util::FutureExt as _;
 use tokio::sync::Notify;
+use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use yunling_app::Directory;
@@ -15,7 +17,7 @@ use yunling_domain::event::EventBody;
 use yunling_domain::numbers::Prefix;
 use yunling_domain::{AccountId, ApplicationId, Fault, Micros, Number};
 use yunling_store::attempts::platform_side::{
-    Claim, Claimed, Outlook, claim_due, look, release, renew_leases,
+    Claim, Claimed, Outlook, claim_seen, look, release, renew_leases,
 };
 use yunling_store::attempts::{Attempt, AttemptLane};
 use yunling_store::batches::platform_side::park;
@@ -87,6 +89,10 @@ pub(crate) struct Dispatcher {
     /// The configuration version at the last claim. No claimed row was accepted under a later one,
     /// and none is dialled under an earlier one.
     config_version: i64,
+    /// What waited in the database at the last look.
+    outlook: Outlook,
+    /// When to look again even if nothing of that can be claimed.
+    look_at: Instant,
 }
 
 /// What decides which limits a row meets.
@@ -136,6 +142,8 @@ impl Dispatcher {
             withheld,
             renewed_at,
             config_version: 0,
+            outlook: Outlook::default(),
+            look_at: Instant::now(),
         }
     }
 
@@ -153,7 +161,7 @@ impl Dispatcher {
             };
             tokio::select! {
                 () = self.draining.cancelled() => {}
-                () = self.poked.notified() => {}
+                () = self.poked.notified() => self.look_at = Instant::now(),
                 // With nobody waiting here too: an account that had enough here has more in the database.
                 () = self.context.admission.released.notified() => {}
                 () = tokio::time::sleep(sleep) => {}
@@ -170,7 +178,6 @@ impl Dispatcher {
         self.context.conversations.expire();
         self.let_go_of_lapsed(now);
         self.context.app.catch_up(self.config_version).await?;
-        let mut outlook = Outlook::default();
         let mut more = true;
         while more && !self.draining.is_cancelled() {
             self.start_waiting();
@@ -178,9 +185,8 @@ impl Dispatcher {
             if self.parked.len().max(self.withheld.len()) >= BULK_ROWS {
                 self.park().await?;
             }
-            outlook = self.look().await?;
             let room = self.waiting.room().map(|room| room.min(CLAIM));
-            let claimed = self.claim(room, &outlook).await?;
+            let claimed = self.claim(room).await?;
             let caught_up = self.context.app.catch_up(self.config_version).await;
             more = claimed.expired.len() == CLAIM
                 || room.iter().any(|room| *room > 0 && claimed.due.len() >= *room);
@@ -203,25 +209,24 @@ impl Dispatcher {
         self.start_waiting();
         if self.park().await? {
             // What became due meanwhile is seen as due now, and nobody has claimed it.
-            let before = outlook.next_due_at;
-            outlook = self.look().await?;
-            outlook.next_due_at = outlook.next_due_at.into_iter().chain(before).min();
+            let before = self.outlook.next_due_at;
+            self.look().await?;
+            self.outlook.next_due_at = self.outlook.next_due_at.into_iter().chain(before).min();
         }
         self.waiting.settle();
         metrics::gauge!("yunling_calls_waiting_for_a_line").set(self.waiting.len() as f64);
-        Ok(self.idle_for(&outlook))
+        Ok(self.idle_for())
     }
 
-    async fn look(&self) -> Result<Outlook, StoreError> {
-        look(self.context.app.store().reader(), self.context.app.clock().now()).await
+    async fn look(&mut self) -> Result<(), StoreError> {
+        let app = &self.context.app;
+        self.outlook = look(app.store().reader(), app.clock().now()).await?;
+        self.look_at = Instant::now() + Duration::from_millis(SWEEP_MS.unsigned_abs());
+        Ok(())
     }
 
-    /// Claims what was seen, where it may.
-    async fn claim(
-        &mut self,
-        room: [usize; AttemptLane::ALL.len()],
-        outlook: &Outlook,
-    ) -> Result<Claimed, StoreError> {
+    /// Claims what waits, where it may.
+    async fn claim(&mut self, room: [usize; AttemptLane::ALL.len()]) -> Result<Claimed, StoreError> {
         let now = self.context.app.clock().now();
         let mut claim = Claim {
             node: self.context.node,
@@ -236,14 +241,26 @@ impl Dispatcher {
             let lanes = AttemptLane::ALL.into_iter().zip(&mut claim.limits);
             lanes.filter(|(lane, _)| *lane == AttemptLane::Batch).for_each(|(_, limit)| *limit = 0);
         }
-        if !claim.is_worth_it(outlook) {
+        // Most rounds follow the end of a call and change nothing in the queue.
+        let is_stale = self.look_at <= Instant::now()
+            || self.outlook.next_due_at.is_some_and(|at| at <= now)
+            || self.poked.notified().now_or_never().is_some();
+        if is_stale || claim.is_worth_it(&self.outlook) {
+            // If the look fails, the next round repeats it.
+            self.look_at = Instant::now();
+            self.look().await?;
+        }
+        if !claim.is_worth_it(&self.outlook) {
             return Ok(Claimed::default());
         }
+        claim.now = self.context.app.clock().now();
+        let outlook = self.outlook.clone();
         let writer = self.context.app.store().writer();
         let (claimed, version) = writer
             .write(Lane::Live, move |tx| {
                 Box::pin(async move {
-                    Ok((claim_due(tx, &claim).await?, resources::config_version(tx).await?))
+                    let claimed = claim_seen(tx, &claim, &outlook).await?;
+                    Ok((claimed, resources::config_version(tx).await?))
                 })
             })
             .await?;
@@ -256,13 +273,14 @@ impl Dispatcher {
     }
 
     /// How long nothing can become due, at most [`SWEEP_MS`].
-    fn idle_for(&self, outlook: &Outlook) -> Duration {
+    fn idle_for(&self) -> Duration {
         let now = self.context.app.clock().now();
-        let next = [outlook.next_due_at, self.waiting.next_at()].into_iter().flatten().min();
+        let next = [self.outlook.next_due_at, self.waiting.next_at()].into_iter().flatten().min();
         let at = next.map_or(now.plus_ms(SWEEP_MS), |next| next.min(now.plus_ms(SWEEP_MS)));
         // A millisecond more: a timer that fires just before its row is due would spin.
         let ms = at.ms_since(now).clamp(0, SWEEP_MS) + 1;
         let idle = Duration::from_millis(ms.unsigned_abs());
+        let idle = idle.min(self.look_at.saturating_duration_since(Instant::now()));
         if self.is_record_behind() { idle.min(ENDS_LOOK) } else { idle }
     }
 
@@ -375,6 +393,7 @@ impl Dispatcher {
                 })
             })
             .await?;
+        self.look_at = Instant::now();
         self.parked.clear();
         self.withheld.clear();
         Ok(true)

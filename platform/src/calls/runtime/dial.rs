@@ -12,8 +12,8 @@ use yunling_domain::{EndKind, Fault, Micros, Termination};
 use yunling_store::attempts::AttemptLane;
 use yunling_switch_contract::{Command, Dial};
 
+use super::invitation::NotInvited;
 use super::leg::{Place, TrunkRoute};
-use super::leg_writer::NotInvited;
 use super::program::NotStarted;
 use super::task::{Alarm, Task};
 use crate::calls::dispatch::admission::WaitsFor;

@@ -12,27 +12,17 @@ use yunling_app::compliance::callee_caps::CapCheck;
 use yunling_domain::conversation::LegOutcome;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, Micros, NodeNumber};
-use yunling_store::attempts::{self, Invite, NewAttempt};
-use yunling_store::{DatabaseTransaction, Lane, Store, StoreError};
+use yunling_store::attempts::{self, AttemptLane, Invite, NewAttempt, Reply};
+use yunling_store::{DatabaseTransaction, Lane, Store, StoreError, Urgency};
 use yunling_switch_contract::{Command, DialogState, LegId};
 
+use super::invitation::{Invitation, NotInvited};
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 use crate::calls::engine::client::EngineClient;
 
 /// How long to leave the database alone after it refused a fact.
 const RETRY: Duration = Duration::from_millis(200);
-
-/// Why a call may not leave.
-#[derive(Debug, thiserror::Error)]
-pub(crate) enum NotInvited {
-    /// Its callee has had the calls that the account allows.
-    #[error("the callee's daily or weekly call limit has been reached")]
-    Capped,
-    /// It was not committed.
-    #[error(transparent)]
-    Store(#[from] StoreError),
-}
 
 /// A fact on its way into the database.
 type Marking<'t> = Pin<Box<dyn Future<Output = Result<(), StoreError>> + Send + 't>>;
@@ -46,6 +36,8 @@ pub(crate) struct LegWriter {
     id: Option<i64>,
     /// What is still to be asked before the call leaves.
     cap: Option<CapCheck>,
+    /// Of its ringing and answer.
+    urgency: Urgency,
     pub(super) ring_at: Option<Micros>,
     writing: JoinSet<Result<(), StoreError>>,
 }
@@ -53,12 +45,13 @@ pub(crate) struct LegWriter {
 impl LegWriter {
     pub(crate) fn new(
         context: &CallContext,
-        account: AccountId,
+        row: &NewAttempt,
         id: Option<i64>,
         cap: Option<CapCheck>,
     ) -> Self {
         let (store, node) = (context.app.store().clone(), context.node);
-        Self { store, node, account, id, cap, ring_at: None, writing: JoinSet::new() }
+        let urgency = if row.has_legs() { Urgency::Now } else { Urgency::NextTick };
+        Self { store, node, account: row.account.clone(), id, cap, urgency, ring_at: None, writing: JoinSet::new() }
     }
 
     /// Commits that an INVITE is about to leave; after this the row is never dialled again.
@@ -86,19 +79,11 @@ impl LegWriter {
             Some(id) => {
                 // Once it has left, another trunk is no further call.
                 let cap = self.cap.take();
-                let is_marked = writer
-                    .write(Lane::Live, move |tx| {
-                        Box::pin(async move {
-                            if let Some(cap) = &cap
-                                && cap.refuses(tx, at).await?
-                            {
-                                return Ok(false);
-                            }
-                            attempts::mark_invited(tx, &account, id, &invite).await.map(|()| true)
-                        })
-                    })
-                    .await?;
-                if is_marked { Ok(()) } else { Err(NotInvited::Capped) }
+                let urgency = match row.lane {
+                    AttemptLane::Batch => self.urgency,
+                    AttemptLane::Talk | AttemptLane::Captcha | AttemptLane::Notice => Urgency::Now,
+                };
+                writer.merge(Lane::Live, urgency, Invitation { account, id, invite, cap }).await?
             }
             None => {
                 let (new, lease_until) = (row.clone(), at.plus_ms(LEASE_MS));
@@ -121,9 +106,7 @@ impl LegWriter {
             return;
         }
         self.ring_at = Some(at);
-        self.note(move |tx, account, id| {
-            Box::pin(async move { attempts::mark_ringing(tx, &account, id, at).await })
-        });
+        self.reply(None, std::future::ready(()));
     }
 
     /// Notes the answer, and what a restarted node needs to end the call; the engine acknowledges it
@@ -136,20 +119,29 @@ impl LegWriter {
         leg: &LegId,
     ) {
         let dialog = serde_json::to_value(dialog).unwrap_or(Value::Null);
-        let ring_at = self.ring_at;
         let (line, acknowledge) = (line.clone(), Command::Acknowledge { leg: leg.clone() });
-        self.note_and(
-            move |tx, account, id| {
-                let dialog = dialog.clone();
-                Box::pin(async move {
-                    attempts::mark_answered(tx, &account, id, ring_at, at, dialog).await
-                })
-            },
-            async move {
-                // Where the engine does not listen it acknowledges by itself a moment later.
-                let _ = line.command(acknowledge).await;
-            },
-        );
+        self.reply(Some((at, dialog)), async move {
+            // Where the engine does not listen it acknowledges by itself a moment later.
+            let _ = line.command(acknowledge).await;
+        });
+    }
+
+    /// Writes the ringing and the answer, and then does what waits for that.
+    fn reply(
+        &mut self,
+        answer: Option<(Micros, Value)>,
+        then: impl Future<Output = ()> + Send + 'static,
+    ) {
+        let Some(id) = self.id else { return };
+        let reply = Reply { account: self.account.clone(), id, ring_at: self.ring_at, answer };
+        let (store, urgency) = (self.store.clone(), self.urgency);
+        self.spawn(async move {
+            if !persist(|| store.writer().merge(Lane::Live, urgency, reply.clone())).await? {
+                return Err(StoreError::Conflict(format!("attempt {id} is not under way")));
+            }
+            then.await;
+            Ok(())
+        });
     }
 
     /// Notes that the leg has left a conversation which may go on, and what it came to.
@@ -177,7 +169,7 @@ impl LegWriter {
         });
     }
 
-    /// Writes a fact beside the call, again and again while the database is away.
+    /// Writes a fact beside the call.
     fn note(
         &mut self,
         mark: impl for<'t> Fn(&'t DatabaseTransaction, AccountId, i64) -> Marking<'t>
@@ -185,39 +177,20 @@ impl LegWriter {
         + Send
         + 'static,
     ) {
-        self.note_and(mark, std::future::ready(()));
-    }
-
-    /// The same, and then does what waits for it.
-    fn note_and(
-        &mut self,
-        mark: impl for<'t> Fn(&'t DatabaseTransaction, AccountId, i64) -> Marking<'t>
-        + Clone
-        + Send
-        + 'static,
-        then: impl Future<Output = ()> + Send + 'static,
-    ) {
         // Nothing happens to a leg before its row is stored.
         let Some(id) = self.id else { return };
         let (store, account) = (self.store.clone(), self.account.clone());
-        // A finished task keeps its memory until it is joined, so the future is boxed.
-        self.writing.spawn(Box::pin(async move {
-            loop {
-                let (mark, account) = (mark.clone(), account.clone());
-                let written = store
-                    .writer()
-                    .write_patiently(Lane::Live, move |tx| mark(tx, account, id))
-                    .await;
-                match written {
-                    Err(error) if error.is_transient() => tokio::time::sleep(RETRY).await,
-                    Ok(()) => {
-                        then.await;
-                        return Ok(());
-                    }
-                    Err(error) => return Err(error),
-                }
+        self.spawn(persist(move || {
+            let (store, mark, account) = (store.clone(), mark.clone(), account.clone());
+            async move {
+                store.writer().write_patiently(Lane::Live, move |tx| mark(tx, account, id)).await
             }
         }));
+    }
+
+    fn spawn(&mut self, write: impl Future<Output = Result<(), StoreError>> + Send + 'static) {
+        // A finished task keeps its memory until it is joined, so the future is boxed.
+        self.writing.spawn(Box::pin(write));
     }
 
     /// Waits until none is under way.
@@ -257,6 +230,20 @@ impl Drop for LegWriter {
     /// What was begun is written even where the conversation's task has panicked.
     fn drop(&mut self) {
         self.writing.detach_all();
+    }
+}
+
+/// Repeats a write while the database is away.
+async fn persist<T, F>(write: impl Fn() -> F) -> Result<T, StoreError>
+where
+    F: Future<Output = Result<T, StoreError>>,
+{
+    loop {
+        match write().await {
+            Err(error) if error.is_transient() => {}
+            written => return written,
+        }
+        tokio::time::sleep(RETRY).await;
     }
 }
 

@@ -6,6 +6,7 @@ mod dial;
 pub(super) mod event_log;
 mod finish;
 mod interrupted;
+mod invitation;
 mod leg;
 mod leg_writer;
 mod playback;

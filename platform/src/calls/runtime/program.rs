@@ -6,6 +6,7 @@ use serde::de::DeserializeOwned;
 use yunling_app::campaigns::brief::{self, Brief};
 use yunling_app::compliance::callee_caps::{self, CapCheck};
 use yunling_app::conversations::status_callbacks::Listener;
+use yunling_app::requests::cache::request_of;
 use yunling_app::requests::click_spec::{ClickSpec, Side, VoiceNames};
 use yunling_app::{App, AppError, media};
 use yunling_domain::conversation::{
@@ -15,7 +16,7 @@ use yunling_domain::error_code::{DATABASE_UNAVAILABLE, INTERNAL, OVERLOADED, SHU
 use yunling_domain::{Fault, policy};
 use yunling_store::RequestKind;
 use yunling_store::attempts::{AttemptLane, NewAttempt};
-use yunling_store::requests::{self, NewRequest, Request};
+use yunling_store::requests::{NewRequest, Request, RequestState};
 
 use super::centre;
 use super::playback::Prompts;
@@ -54,19 +55,20 @@ pub(super) async fn load(
         return Err(NotStarted::Retry);
     }
     let loaded = async {
-        let request = requests::get(app.store().reader(), &row.account, &row.request_id).await?;
-        let request =
-            request.ok_or_else(|| AppError::new(INTERNAL).with_detail("the request is missing"))?;
-        match request.accepted.kind {
+        let request = request_of(app, row).await?;
+        match request.kind {
             // These bypass the dispatcher.
             RequestKind::Inbound | RequestKind::Agent | RequestKind::Queue => {
                 Err(AppError::new(INTERNAL))
             }
-            RequestKind::Click => click_to_call(app, row, passed, &request).map(Ok),
+            RequestKind::Click => {
+                let request = Request { accepted: request, state: RequestState::Accepted };
+                click_to_call(app, row, passed, &request).map(Ok)
+            }
             RequestKind::Notice
             | RequestKind::Captcha
             | RequestKind::Batch
-            | RequestKind::Campaign => notice(app, row, passed, request.accepted).await,
+            | RequestKind::Campaign => notice(app, row, passed, request).await,
         }
     };
     match loaded.await {

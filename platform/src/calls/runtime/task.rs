@@ -96,7 +96,7 @@ impl<'a> Task<'a> {
         sip_trace::open(app.sip_traces(), route.owner(), &row.queued, &anchor);
         live.view.lock().masked = is_masked;
         let written = live.statuses_written.get_or_init(CancellationToken::new);
-        let writer = LegWriter::new(context, row.queued.account.clone(), Some(row.id), cap);
+        let writer = LegWriter::new(context, &row.queued, Some(row.id), cap);
         let first = if live.cancel.is_cancelled() && centre.is_none() {
             Input::Cancel
         } else {
@@ -189,7 +189,7 @@ impl<'a> Task<'a> {
             created_at: now,
             ..self.row.queued.clone()
         };
-        let writer = LegWriter::new(self.context, row.account.clone(), None, None);
+        let writer = LegWriter::new(self.context, &row, None, None);
         self.legs.push(Leg::new(party, row, writer, passed));
         call
     }

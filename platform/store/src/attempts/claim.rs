@@ -62,7 +62,18 @@ pub struct Claimed {
 /// # Errors
 /// Those of a write.
 pub async fn claim_due(tx: &impl ConnectionTrait, claim: &Claim) -> Result<Claimed, StoreError> {
-    let outlook = outlook::look(tx, claim.now).await?;
+    claim_seen(tx, claim, &outlook::look(tx, claim.now).await?).await
+}
+
+/// [`claim_due`] for a caller that has just looked.
+///
+/// # Errors
+/// Those of a write.
+pub async fn claim_seen(
+    tx: &impl ConnectionTrait,
+    claim: &Claim,
+    outlook: &Outlook,
+) -> Result<Claimed, StoreError> {
     let mut expired = Vec::new();
     if outlook.is_any_expired {
         let values = vec![claim.now.0.into()];
@@ -72,7 +83,7 @@ pub async fn claim_due(tx: &impl ConnectionTrait, claim: &Claim) -> Result<Claim
     }
     let mut due = Vec::new();
     for (lane, limit) in AttemptLane::ALL.into_iter().zip(claim.limits) {
-        let accounts = claim.accounts_of(lane, &outlook).cloned().collect();
+        let accounts = claim.accounts_of(lane, outlook).cloned().collect();
         take_lane(tx, claim, (lane, accounts), u64::from(limit), &mut due).await?;
     }
     Ok(Claimed { due, expired })

@@ -1,9 +1,11 @@
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, sea_query::Expr};
+use std::collections::HashSet;
+
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, Value, sea_query::Expr};
 use yunling_domain::{AccountId, ConversationId, Micros, RequestId};
 
 use super::AttemptState;
 use crate::{
-    StoreError,
+    StoreError, backend,
     calls::{self, Cdr},
     conversations::{self, NewConversation},
     deliveries::{self, NewDelivery},
@@ -35,33 +37,51 @@ pub async fn finish_attempt(
     account: &AccountId,
     ending: &Ending,
 ) -> Result<bool, StoreError> {
-    let ended = Entity::update_many()
-        .col_expr(Column::State, Expr::value(AttemptState::Ended as i16))
-        .col_expr(Column::EndedAt, Expr::col(Column::EndedAt).if_null(ending.ended_at.0))
-        .col_expr(Column::LeaseUntil, Expr::value(Option::<i64>::None))
-        .filter(Column::Id.eq(ending.attempt_id))
-        .filter(Column::Account.eq(account.as_str()))
-        .filter(Column::State.ne(AttemptState::Ended as i16))
-        .exec(tx)
-        .await?;
-    if ended.rows_affected == 0 {
-        let there = Entity::find_by_id(ending.attempt_id)
-            .filter(Column::Account.eq(account.as_str()))
-            .one(tx)
-            .await?;
-        return match there {
-            Some(_) => Ok(false),
-            None => Err(StoreError::NotFound("attempt")),
-        };
+    Ok(finish_attempts(tx, &[(account, ending)]).await? == [true])
+}
+
+/// [`finish_attempt`] for many attempts, with one statement per table.
+///
+/// # Errors
+/// [`StoreError::NotFound`] where an account has no such attempt.
+pub async fn finish_attempts(
+    tx: &impl ConnectionTrait,
+    endings: &[(&AccountId, &Ending)],
+) -> Result<Vec<bool>, StoreError> {
+    let (mut rows, mut seen) = (Vec::new(), HashSet::new());
+    for (account, ending) in endings {
+        if seen.insert(ending.attempt_id) {
+            let id = Value::from(ending.attempt_id);
+            rows.push([id, account.as_str().into(), ending.ended_at.0.into()]);
+        }
     }
-    calls::insert(tx, account, &ending.calls).await?;
-    if let Some(conversation) = &ending.conversation {
-        conversations::insert(tx, account, conversation).await?;
+    let ended = backend::update_from(
+        tx,
+        "new_id, new_account, new_at",
+        rows,
+        "UPDATE attempt SET state = 4, ended_at = COALESCE(ended_at, new_at), lease_until = NULL \
+         FROM given WHERE id = new_id AND account || '' = new_account AND +state <> 4",
+    );
+    let mut ended: HashSet<i64> = ended.await?;
+    let (mut firsts, mut cdrs, mut stories, mut events) =
+        (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+    for &(account, ending) in endings {
+        let is_first = ended.remove(&ending.attempt_id);
+        firsts.push(is_first);
+        if is_first {
+            cdrs.extend(ending.calls.iter().map(|cdr| (account, cdr)));
+            stories.extend(ending.conversation.iter().map(|story| (account, story)));
+            events.extend(ending.deliveries.iter().map(|event| (account, event)));
+        } else {
+            let find = Entity::find_by_id(ending.attempt_id);
+            let there = find.filter(Column::Account.eq(account.as_str())).one(tx).await?;
+            there.ok_or(StoreError::NotFound("attempt"))?;
+        }
     }
-    for delivery in &ending.deliveries {
-        deliveries::insert(tx, account, delivery).await?;
-    }
-    Ok(true)
+    calls::insert(tx, &cdrs).await?;
+    conversations::insert(tx, &stories).await?;
+    deliveries::insert_all(tx, &events).await?;
+    Ok(firsts)
 }
 
 /// Ends every attempt of a conversation that has not ended: at `ended_at`, or when it left. Gives

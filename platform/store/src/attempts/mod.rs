@@ -4,6 +4,7 @@
 //! that a node that has lost its lease cannot dial.
 
 mod claim;
+mod dialling;
 mod finish;
 mod held;
 mod live;
@@ -19,25 +20,26 @@ use serde_json::Value;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 
+pub use dialling::{Invite, Reply, mark_all_invited, mark_answered, mark_invited, mark_ringing};
 pub(crate) use finish::end_all;
-pub use finish::{Ending, finish_attempt};
+pub use finish::{Ending, finish_attempt, finish_attempts};
 pub use held::{Load, held, load, of_conversation, of_live_conversation, unconnected};
 pub use live::under_way_to;
 use outlook::Outlook;
 pub use progress::{
-    Invite, insert_invited, insert_started, insert_undialled, mark_answered, mark_cancelled,
-    mark_confirmed, mark_invited, mark_left, mark_ringing, mark_to_end, set_info,
+    insert_invited, insert_started, insert_undialled, mark_cancelled,
+    mark_confirmed, mark_left, mark_to_end, set_info,
 };
 
 use crate::{
-    BULK_ROWS, StoreError, compare,
+    StoreError, backend, compare,
     entity::attempt::{ActiveModel, Column, Entity, Model},
 };
 
 /// What the platform needs across tenants: the dispatcher's side.
 pub mod platform_side {
     pub use super::{
-        claim::{Claim, Claimed, claim_due, queue_lengths},
+        claim::{Claim, Claimed, claim_due, claim_seen, queue_lengths},
         held::calls_now,
         live::{LinesTaken, lines_taken},
         outlook::{Outlook, look},
@@ -222,11 +224,7 @@ fn read_all(rows: Vec<Model>) -> Result<Vec<Attempt>, StoreError> {
 /// # Errors
 /// [`StoreError::Conflict`] where a call identifier is taken or the request is not there.
 pub async fn insert(tx: &impl ConnectionTrait, new: &[NewAttempt]) -> Result<(), StoreError> {
-    // A statement takes 32,766 parameters on SQLite, and a row has 27.
-    for part in new.chunks(BULK_ROWS) {
-        Entity::insert_many(part.iter().map(row)).exec_without_returning(tx).await?;
-    }
-    Ok(())
+    backend::insert_all(tx, new.iter().map(row).collect()).await
 }
 
 fn row(new: &NewAttempt) -> ActiveModel {

@@ -1,75 +1,19 @@
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter,
+    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter,
     UpdateMany, sea_query::Expr,
 };
 use serde_json::Value;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, ConversationId, Micros, NodeNumber, RequestId};
 
-use super::{AttemptState, NewAttempt};
+use super::{AttemptState, Invite, NewAttempt};
 use crate::{
     StoreError,
     entity::attempt::{ActiveModel, Column, Entity},
 };
 
-/// That an INVITE is about to leave.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Invite {
-    /// The node that dials.
-    pub node: NodeNumber,
-    /// On this trunk.
-    pub trunk: String,
-    /// The how manieth trunk it is, from 1.
-    pub try_no: u8,
-    /// The line number shown.
-    pub from_number: String,
-    /// The rule of the gate that let it pass.
-    pub rule: Option<String>,
-    /// When.
-    pub at: Micros,
-}
-
-/// Must be committed before the INVITE leaves: after a crash, a row with this mark is never dialled
-/// again.
-///
-/// # Errors
-/// [`StoreError::Conflict`] where the node does not hold the row any more, or it was answered or
-/// ended, or cancelled before anybody was dialled, or this try was made already: then nothing may be
-/// dialled.
-pub async fn mark_invited(
-    tx: &impl ConnectionTrait,
-    account: &AccountId,
-    id: i64,
-    invite: &Invite,
-) -> Result<(), StoreError> {
-    let update = Entity::update_many()
-        .col_expr(Column::State, Expr::value(AttemptState::Invited as i16))
-        .col_expr(Column::InvitedAt, Expr::value(invite.at.0))
-        .col_expr(Column::Trunk, Expr::value(invite.trunk.as_str()))
-        .col_expr(Column::TryNo, Expr::value(i16::from(invite.try_no)))
-        .col_expr(Column::FromNumber, Expr::value(invite.from_number.as_str()))
-        .col_expr(Column::Rule, Expr::value(invite.rule.clone()))
-        .filter(Column::Node.eq(invite.node.to_string()))
-        .filter(
-            Condition::any()
-                .add(
-                    Column::State
-                        .eq(AttemptState::Claimed as i16)
-                        .and(Column::CancelledAt.is_null()),
-                )
-                // What is to end a conversation that runs reaches whoever runs it by itself. Each try is one
-                // dialler's: a node that was away may have claimed a row once more that it held all along.
-                .add(
-                    Column::State
-                        .eq(AttemptState::Invited as i16)
-                        .and(Column::TryNo.lt(i16::from(invite.try_no))),
-                ),
-        );
-    one(tx, account, id, update, "held by this node, not cancelled and not answered").await
-}
-
 /// A leg that joins a conversation which runs: its row begins as invited, by the same rule as
-/// [`mark_invited`]. Gives the row's key.
+/// [`mark_invited`](super::mark_invited). Gives the row's key.
 ///
 /// # Errors
 /// [`StoreError::Conflict`] where the call identifier is taken.
@@ -112,46 +56,6 @@ pub async fn insert_undialled(
     };
     Entity::insert(row).exec_without_returning(tx).await?;
     Ok(())
-}
-
-/// The first 180 or 183; a later one changes nothing.
-///
-/// # Errors
-/// [`StoreError::Conflict`] where the attempt is not under way.
-pub async fn mark_ringing(
-    tx: &impl ConnectionTrait,
-    account: &AccountId,
-    id: i64,
-    at: Micros,
-) -> Result<(), StoreError> {
-    let update = Entity::update_many()
-        .col_expr(Column::RingAt, Expr::col(Column::RingAt).if_null(at.0))
-        .filter(Column::State.is_in([AttemptState::Invited as i16, AttemptState::Answered as i16]));
-    one(tx, account, id, update, "under way").await
-}
-
-/// The answer, with what is needed to end the leg after a crash, and when it had rung: that is
-/// written beside the call too, and may come later or not at all.
-///
-/// # Errors
-/// [`StoreError::Conflict`] where the attempt is not under way or was answered before.
-pub async fn mark_answered(
-    tx: &impl ConnectionTrait,
-    account: &AccountId,
-    id: i64,
-    ring_at: Option<Micros>,
-    at: Micros,
-    dialog: Value,
-) -> Result<(), StoreError> {
-    let mut update = Entity::update_many()
-        .col_expr(Column::State, Expr::value(AttemptState::Answered as i16))
-        .col_expr(Column::AnsweredAt, Expr::value(at.0))
-        .col_expr(Column::Dialog, Expr::value(dialog))
-        .filter(Column::State.eq(AttemptState::Invited as i16));
-    if let Some(ring_at) = ring_at {
-        update = update.col_expr(Column::RingAt, Expr::col(Column::RingAt).if_null(ring_at.0));
-    }
-    one(tx, account, id, update, "invited").await
 }
 
 /// Nobody is to be dialled for a conversation, whichever node has claimed it by now. Gives whether

@@ -19,7 +19,7 @@ use yunling_domain::{AccountId, ApplicationId, Micros, NodeNumber, RequestId};
 
 pub use control::{Changed, cancel, pause, resume};
 pub use load::{BatchNumber, NewBatch, add, begin, drop_numbers, drop_unready, make_ready};
-pub use results::note_result;
+pub use results::{note_result, note_results};
 
 use crate::{
     Cursor, Page, PageRequest, StoreError, backend, compare,

@@ -1,7 +1,7 @@
 //! Counting a batch's results. Each is a row of its own in the transaction that ends its call, so
 //! that no two calls wait for one another; the rows are added up into the batch a minute later.
 
-use sea_orm::{ActiveValue, ConnectionTrait, EntityTrait, FromQueryResult};
+use sea_orm::{ActiveValue, ConnectionTrait, FromQueryResult};
 use yunling_domain::batch::BatchOutcome;
 use yunling_domain::{Micros, RequestId};
 
@@ -9,7 +9,7 @@ use super::BatchState;
 use crate::{
     StoreError,
     backend::{self, in_time},
-    entity::batch_result::{ActiveModel, Entity},
+    entity::batch_result::ActiveModel,
 };
 
 /// Notes what became of a number.
@@ -22,14 +22,27 @@ pub async fn note_result(
     at: Micros,
     outcome: BatchOutcome,
 ) -> Result<(), StoreError> {
-    let row = ActiveModel {
-        id: ActiveValue::NotSet,
-        request_id: ActiveValue::Set(id.to_string()),
-        at: ActiveValue::Set(at.0),
-        outcome: ActiveValue::Set(outcome as i16),
-    };
-    Entity::insert(row).exec_without_returning(tx).await?;
-    Ok(())
+    note_results(tx, &[(id, at, outcome)]).await
+}
+
+/// [`note_result`] for many numbers.
+///
+/// # Errors
+/// Those of a write.
+pub async fn note_results(
+    tx: &impl ConnectionTrait,
+    results: &[(&RequestId, Micros, BatchOutcome)],
+) -> Result<(), StoreError> {
+    let mut rows = Vec::new();
+    for (id, at, outcome) in results {
+        rows.push(ActiveModel {
+            id: ActiveValue::NotSet,
+            request_id: ActiveValue::Set(id.to_string()),
+            at: ActiveValue::Set(at.0),
+            outcome: ActiveValue::Set(*outcome as i16),
+        });
+    }
+    backend::insert_all(tx, rows).await
 }
 
 #[derive(FromQueryResult)]

@@ -290,6 +290,22 @@ pub async fn claim(
     taken.iter().map(|row| Ok(row.try_get("", "id")?)).collect()
 }
 
+/// Undoes the claim of deliveries that were not sent. They are given as they were read before it.
+///
+/// # Errors
+/// Those of a write.
+pub async fn give_back(tx: &impl ConnectionTrait, unsent: &[Delivery]) -> Result<(), StoreError> {
+    let mut rows: Vec<[sea_orm::Value; 3]> = Vec::new();
+    for one in unsent {
+        rows.push([one.caused.id.as_str().into(), (one.version + 1).into(), one.next_at.0.into()]);
+    }
+    let update = "UPDATE delivery SET version = version + 1, next_at = new_at FROM given \
+                  WHERE id = new_id AND version = new_version AND +state = 0";
+    let _: HashSet<String> =
+        backend::update_from(tx, "new_id, new_version, new_at", rows, update).await?;
+    Ok(())
+}
+
 /// Stores an attempt that failed and what follows from it. The attempt is kept in any case; what
 /// follows is kept where the delivery is still as it was claimed, which is what this gives. The
 /// receiver's count of failures grows.

@@ -12,7 +12,7 @@ use sea_orm::{
     ActiveValue::Set, ColumnTrait, Condition, ConnectionTrait, EntityTrait, FromQueryResult,
     QueryFilter, QueryOrder, QuerySelect, sea_query::Expr,
 };
-use std::collections::HashMap;
+use std::collections::{HashMap, hash_map::Entry};
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros};
 
 pub use failing::{FailingUrl, failing_urls};
@@ -32,7 +32,7 @@ pub mod platform_side {
     pub use super::acknowledge::{Acknowledged, acknowledge};
     pub use super::deliverer::{
         After, DeliveryAttempt, Due, FoundDue, claim, due, due_at_endpoint, first_of_round,
-        next_due_at, overdue, postpone, record_failure,
+        give_back, next_due_at, overdue, postpone, record_failure,
     };
     pub use super::hold_back::{Waiting, hold_back, waiting};
 }
@@ -179,9 +179,30 @@ pub async fn insert(
     account: &AccountId,
     new: &NewDelivery,
 ) -> Result<(), StoreError> {
-    let (endpoint_id, in_use) = endpoints::place(tx, account, &new.url, new.created_at).await?;
+    insert_all(tx, &[(account, new)]).await
+}
+
+/// [`insert`] for many events.
+pub(crate) async fn insert_all(
+    tx: &impl ConnectionTrait,
+    events: &[(&AccountId, &NewDelivery)],
+) -> Result<(), StoreError> {
+    let (mut places, mut rows) = (HashMap::new(), Vec::new());
+    for &(account, new) in events {
+        let place = match places.entry((account, new.url.as_str())) {
+            Entry::Occupied(known) => *known.get(),
+            Entry::Vacant(unknown) => {
+                *unknown.insert(endpoints::place(tx, account, &new.url, new.created_at).await?)
+            }
+        };
+        rows.push(row(account, new, place));
+    }
+    backend::insert_all(tx, rows).await
+}
+
+fn row(account: &AccountId, new: &NewDelivery, (endpoint_id, in_use): (i64, bool)) -> ActiveModel {
     let state = if in_use { DeliveryState::Pending } else { DeliveryState::Disabled };
-    let row = ActiveModel {
+    ActiveModel {
         id: Set(new.id.clone()),
         account: Set(account.to_string()),
         application: Set(new.application.to_string()),
@@ -198,9 +219,7 @@ pub async fn insert(
         version: Set(0),
         created_at: Set(new.created_at.0),
         delivered_at: Set(None),
-    };
-    Entity::insert(row).exec_without_returning(tx).await?;
-    Ok(())
+    }
 }
 
 /// The place of a conversation's next callback.

@@ -2,12 +2,12 @@
 use std::time::Duration;
 
 use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction, TransactionTrait};
-use tokio::{sync::OwnedSemaphorePermit, time::Instant};
+use tokio::time::Instant;
 
 use super::{
-    Lane,
+    Lane, Urgency,
     operation::{Done, Operation},
-    queue::{Job, Queue},
+    queue::{Job, Queue, Turn},
     receipt::Receipt,
 };
 use crate::{StoreError, Unavailability, backend};
@@ -17,6 +17,11 @@ const OPERATIONS: usize = 256;
 /// After this time a transaction takes no further operation, so that the first one's answer does
 /// not wait for ever newer ones.
 const WINDOW: Duration = Duration::from_millis(2);
+/// With a distant server the window is this many round trips, which is what a transaction costs
+/// besides its operations.
+const WINDOW_ROUND_TRIPS: u32 = 4;
+/// The window's upper limit.
+const LONGEST_WINDOW: Duration = Duration::from_millis(20);
 /// A bulk turn waits while others do, but not for more transactions than this.
 const BULK_PATIENCE: u32 = 8;
 
@@ -61,7 +66,7 @@ pub(super) struct Batches<'q> {
 /// An operation that waits for the commit, with its place in the queue.
 struct Kept {
     done: Done,
-    _place: OwnedSemaphorePermit,
+    turn: Turn,
 }
 
 /// The savepoint that an operation is undone to. One that is missing where it should be tells that
@@ -99,23 +104,27 @@ impl<'q> Batches<'q> {
             Ok(tx) => tx,
             Err(error) => return Connection::Refused(error),
         };
-        let mut taken = 0;
-        let mut first = self.queue.pop_urgent();
+        let round_trip = began.elapsed();
+        let window = (round_trip * WINDOW_ROUND_TRIPS).clamp(WINDOW, LONGEST_WINDOW);
+        let closes_at = began + round_trip + window;
+        let mut first = self.queue.pop_urgent(|_| true).or_else(|| self.bulk_turn(true));
         if let Some(job) = first.take_if(|_| self.queue.is_empty()) {
-            return carry_out_alone(tx, job, limit).await;
+            return carry_out_alone(self.queue, tx, job, limit).await;
         }
+        let (mut taken, mut is_awaited) = (0, false);
         let mut kept = Vec::new();
         let mut savepoint = Savepoint::None;
-        while let Some(job) = first.take().or_else(|| self.next(taken, began)) {
+        while let Some(job) = first.take().or_else(|| self.next(taken, closes_at, is_awaited)) {
             taken += 1;
-            match carry_out(&tx, &mut savepoint, job, limit).await {
+            is_awaited |= job.turn.urgency == Urgency::Now;
+            match carry_out(self.queue, &tx, &mut savepoint, job, limit).await {
                 Step::Kept(operation) => kept.push(operation),
                 Step::Undone => {}
                 Step::TransactionLost(error) => return lost(kept, &error),
             }
         }
-        if let Some(job) = self.bulk_turn() {
-            match carry_out(&tx, &mut savepoint, job, limit).await {
+        if let Some(job) = self.bulk_turn(!is_awaited) {
+            match carry_out(self.queue, &tx, &mut savepoint, job, limit).await {
                 Step::Kept(operation) => kept.push(operation),
                 Step::Undone => {}
                 Step::TransactionLost(error) => return lost(kept, &error),
@@ -124,21 +133,28 @@ impl<'q> Batches<'q> {
         commit(tx, kept, limit).await
     }
 
-    /// The next operation that this transaction takes, but for a bulk turn.
-    fn next(&self, taken: usize, began: Instant) -> Option<Job> {
-        if taken >= OPERATIONS || (taken > 0 && began.elapsed() >= WINDOW) {
+    /// The next operation that this transaction takes, but for a bulk turn. The groups of one tick
+    /// share a transaction however long they take, unless that would delay an urgent write.
+    fn next(&self, taken: usize, closes_at: Instant, is_awaited: bool) -> Option<Job> {
+        if taken >= OPERATIONS {
             return None;
         }
-        self.queue.pop_urgent()
+        let is_open = Instant::now() < closes_at;
+        let has_time = !is_awaited && !self.queue.is_anyone_waiting();
+        self.queue.pop_urgent(|turn| match turn.urgency {
+            Urgency::Now => is_open,
+            Urgency::NextTick => is_open || has_time,
+        })
     }
 
-    fn bulk_turn(&mut self) -> Option<Job> {
+    /// `has_time` is false if an urgent write waits for this transaction's commit.
+    fn bulk_turn(&mut self, has_time: bool) -> Option<Job> {
         if self.queue.waiting(Lane::Bulk) == 0 {
             self.bulk_waited = 0;
             return None;
         }
         self.bulk_waited += 1;
-        if !self.queue.is_nothing_urgent() && self.bulk_waited <= BULK_PATIENCE {
+        if !(has_time && self.queue.is_nothing_urgent()) && self.bulk_waited <= BULK_PATIENCE {
             return None;
         }
         self.bulk_waited = 0;
@@ -147,38 +163,50 @@ impl<'q> Batches<'q> {
 }
 
 /// Carries an operation out, and counts whose it was and how long the writer was busy with it.
-async fn run(operation: Box<dyn Operation>, tx: &DatabaseTransaction) -> Done {
+async fn run(operation: Box<dyn Operation>, turn: &Turn, tx: &DatabaseTransaction) -> Done {
     let (name, began) = (operation.name(), Instant::now());
     let done = operation.run(tx).await;
     let busy_us = u64::try_from(began.elapsed().as_micros()).unwrap_or(u64::MAX);
-    metrics::counter!("yunling_store_operations_total", "operation" => name).increment(1);
+    metrics::counter!("yunling_store_operations_total", "operation" => name)
+        .increment(turn.writes() as u64);
     metrics::counter!("yunling_store_operations_microseconds_total", "operation" => name)
         .increment(busy_us);
     done
 }
 
 /// With nobody else in line an operation needs no savepoint: the transaction is its own.
-async fn carry_out_alone(tx: DatabaseTransaction, job: Job, limit: Option<Duration>) -> Connection {
-    let Job { operation, place, .. } = job;
-    let done = run(operation, &tx).await;
+async fn carry_out_alone(
+    queue: &Queue,
+    tx: DatabaseTransaction,
+    Job { operation, turn }: Job,
+    limit: Option<Duration>,
+) -> Connection {
+    let done = run(operation, &turn, &tx).await;
     if done.failure.is_none() {
-        return commit(tx, vec![Kept { done, _place: place }], limit).await;
+        return commit(tx, vec![Kept { done, turn }], limit).await;
     }
     let undone = within(limit, tx.rollback()).await;
-    done.answer(Ok(()));
+    fail(queue, done, turn);
     if undone.is_ok() { Connection::Sound } else { Connection::Doubtful }
+}
+
+/// Answers an operation that failed. A group's writes are queued again, each alone.
+fn fail(queue: &Queue, mut done: Done, turn: Turn) {
+    queue.put_back(turn, std::mem::take(&mut done.retries));
+    done.answer(Ok(()));
 }
 
 /// Carries out one of several operations behind a savepoint. The last one's savepoint is let go in
 /// the same step that sets the new one, and the commit lets go the very last: a step costs more
 /// than the statement does, because SQLite runs on a thread of its own.
 async fn carry_out(
+    queue: &Queue,
     tx: &DatabaseTransaction,
     savepoint: &mut Savepoint,
     job: Job,
     limit: Option<Duration>,
 ) -> Step {
-    let Job { operation, place, .. } = job;
+    let Job { operation, turn } = job;
     let set = match savepoint {
         Savepoint::None => "SAVEPOINT operation",
         Savepoint::Used => "RELEASE SAVEPOINT operation; SAVEPOINT operation",
@@ -190,14 +218,14 @@ async fn carry_out(
         operation.refuse(error.clone());
         return Step::TransactionLost(error);
     }
-    let done = run(operation, tx).await;
+    let done = run(operation, &turn, tx).await;
     let Some(failure) = done.failure.clone() else {
         *savepoint = Savepoint::Used;
-        return Step::Kept(Kept { done, _place: place });
+        return Step::Kept(Kept { done, turn });
     };
     let undo = tx.execute_unprepared("ROLLBACK TO SAVEPOINT operation");
     let undone = within(limit, undo).await;
-    done.answer(Ok(()));
+    fail(queue, done, turn);
     match undone {
         Ok(_) => {
             *savepoint = Savepoint::Fresh;
@@ -222,8 +250,9 @@ async fn commit(tx: DatabaseTransaction, kept: Vec<Kept>, limit: Option<Duration
     let took = began.elapsed();
     metrics::histogram!("yunling_store_commit_seconds").record(took);
     metrics::histogram!("yunling_store_commit_duration_seconds").record(took);
-    metrics::histogram!("yunling_store_commit_size").record(kept.len() as f64);
-    metrics::histogram!("yunling_store_commit_operations").record(kept.len() as f64);
+    let writes: usize = kept.iter().map(|operation| operation.turn.writes()).sum();
+    metrics::histogram!("yunling_store_commit_size").record(writes as f64);
+    metrics::histogram!("yunling_store_commit_operations").record(writes as f64);
     match (committed, receipt) {
         (Ok(()), _) => {
             for operation in kept {

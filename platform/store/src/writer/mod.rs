@@ -4,6 +4,7 @@
 mod batch;
 mod bulk;
 mod connector;
+mod merge;
 mod operation;
 mod queue;
 mod receipt;
@@ -17,6 +18,7 @@ use tokio::sync::oneshot;
 
 pub use bulk::{BULK_ROWS, BulkStopped};
 pub(crate) use connector::Connector;
+pub use merge::{Merge, Urgency};
 use operation::Typed;
 pub(crate) use queue::Queue;
 pub(crate) use task::Tasks;
@@ -108,7 +110,7 @@ impl Writer {
         answer.await.unwrap_or(Err(StoreError::Closed))
     }
 
-    /// Operations that wait in a lane, for the metrics.
+    /// Writes that wait in a lane for the writer, not for their tick.
     pub fn waiting(&self, lane: Lane) -> usize {
         self.queue.waiting(lane)
     }

@@ -7,7 +7,7 @@ use tokio::sync::oneshot;
 use crate::StoreError;
 
 /// An operation in the queue, whatever it gives back.
-pub(super) trait Operation: Send {
+pub(super) trait Operation: Any + Send {
     /// The function that asked for it, for the metrics.
     fn name(&self) -> &'static str;
 
@@ -22,10 +22,24 @@ pub(super) trait Operation: Send {
 pub(super) struct Done {
     /// Its own failure: what it did must be undone.
     pub(super) failure: Option<StoreError>,
+    /// The writes of a group that failed, each to be tried alone.
+    pub(super) retries: Vec<Box<dyn Operation>>,
     answer: Box<dyn FnOnce(Result<(), StoreError>) + Send>,
 }
 
 impl Done {
+    pub(super) fn new(
+        failure: Option<StoreError>,
+        answer: impl FnOnce(Result<(), StoreError>) + Send + 'static,
+    ) -> Self {
+        Self { failure, retries: Vec::new(), answer: Box::new(answer) }
+    }
+
+    /// A failure that is reported to no caller.
+    pub(super) fn retry(failure: StoreError, retries: Vec<Box<dyn Operation>>) -> Self {
+        Self { retries, ..Self::new(Some(failure), drop) }
+    }
+
     /// Tells the caller: its own outcome where the transaction was committed (`Ok`).
     pub(super) fn answer(self, committed: Result<(), StoreError>) {
         (self.answer)(committed);
@@ -63,22 +77,11 @@ where
     fn run<'t>(self: Box<Self>, tx: &'t DatabaseTransaction) -> BoxFuture<'t, Done> {
         Box::pin(async move {
             let Self { operation, reply, limit_ms } = *self;
-            // The state that a panic could leave half-changed is the transaction's, and that is
-            // undone.
-            let guarded = AssertUnwindSafe(async move { operation(tx).await }).catch_unwind();
-            let outcome = match tokio::time::timeout(Duration::from_millis(limit_ms), guarded).await
-            {
-                Ok(Ok(outcome)) => outcome,
-                Ok(Err(panic)) => Err(StoreError::Panicked(words_of(panic.as_ref()))),
-                Err(_) => Err(StoreError::TooSlow { limit_ms }),
-            };
-            Done {
-                failure: outcome.as_ref().err().cloned(),
-                answer: Box::new(move |committed| {
-                    // Who no longer waits needs no answer.
-                    let _ = reply.send(committed.and(outcome));
-                }),
-            }
+            let outcome = guarded(limit_ms, async move { operation(tx).await }).await;
+            Done::new(outcome.as_ref().err().cloned(), move |committed| {
+                // Who no longer waits needs no answer.
+                let _ = reply.send(committed.and(outcome));
+            })
         })
     }
 
@@ -87,9 +90,23 @@ where
     }
 }
 
+/// Turns a panic, or running for longer than the limit, into a failure.
+pub(super) async fn guarded<T>(
+    limit_ms: u64,
+    work: impl Future<Output = Result<T, StoreError>>,
+) -> Result<T, StoreError> {
+    // The state that a panic could leave half-changed is the transaction's, and that is undone.
+    let work = AssertUnwindSafe(work).catch_unwind();
+    match tokio::time::timeout(Duration::from_millis(limit_ms), work).await {
+        Ok(Ok(outcome)) => outcome,
+        Ok(Err(panic)) => Err(StoreError::Panicked(words_of(panic.as_ref()))),
+        Err(_) => Err(StoreError::TooSlow { limit_ms }),
+    }
+}
+
 /// The function in which a closure is written, from the name of its type:
 /// `yunling_app::requests::store_call<T>::{{closure}}::{{closure}}` is of `yunling_app::requests::store_call`.
-fn function_of(closure: &'static str) -> &'static str {
+pub(super) fn function_of(closure: &'static str) -> &'static str {
     let end = closure.find(['<', '{']).unwrap_or(closure.len());
     closure[..end].trim_end_matches(':')
 }

@@ -1,4 +1,4 @@
-use std::{collections::VecDeque, sync::Arc};
+use std::{any::Any, collections::VecDeque, sync::Arc, time::Duration};
 
 use parking_lot::Mutex;
 use tokio::{
@@ -6,7 +6,11 @@ use tokio::{
     time::Instant,
 };
 
-use super::{Lane, operation::Operation};
+use super::{
+    Lane, Merge, Urgency,
+    merge::{GROUP_SIZE, Group},
+    operation::Operation,
+};
 use crate::StoreError;
 
 /// Live operations that are let pass between two for the record, while both wait. The end of a call takes
@@ -23,6 +27,8 @@ const LET_PASS_BACKLOG: u32 = 4;
 pub(crate) struct Queue {
     lanes: Mutex<Lanes>,
     arrived: Notify,
+    /// Ticks are counted from here.
+    epoch: Instant,
     live: Room,
     record: Room,
     bulk: Room,
@@ -33,6 +39,8 @@ struct Lanes {
     live: VecDeque<Job>,
     record: VecDeque<Job>,
     bulk: VecDeque<Job>,
+    /// Groups that wait for their tick, and when that is.
+    gathering: Vec<(Instant, Job)>,
     /// Live operations that went by since the last one for the record.
     passed: u32,
     /// Operations that ever came.
@@ -55,19 +63,44 @@ impl Lanes {
         self.live.is_empty() && self.record.is_empty() && self.bulk.is_empty()
     }
 
+    fn append(&mut self, mut job: Job) {
+        // Outcomes are recorded in the order in which they happened.
+        if job.turn.lane == Lane::Record && job.turn.urgency == Urgency::Now {
+            self.release(|_, waiting| waiting.turn.lane == Lane::Record);
+        }
+        self.so_far += 1;
+        self.urgent_so_far += u64::from(job.turn.lane != Lane::Bulk);
+        (job.turn.n, job.turn.queued_at) = (self.so_far, Instant::now());
+        self.of(job.turn.lane).push_back(job);
+    }
+
+    /// Moves gathering groups into their lanes.
+    fn release(&mut self, is_due: impl Fn(Instant, &Job) -> bool) {
+        let due: Vec<_> = self.gathering.extract_if(.., |(at, job)| is_due(*at, job)).collect();
+        for (_, job) in due {
+            self.append(job);
+        }
+    }
+
+    fn release_due(&mut self) {
+        let (now, closed) = (Instant::now(), self.closed);
+        self.release(|at, job| closed || at <= now || job.turn.writes() >= GROUP_SIZE);
+    }
+
     /// Whose turn it is, of those that go before bulk.
-    fn urgent(&mut self) -> Option<Lane> {
-        let let_pass = if self.record.len() < BACKLOG { LET_PASS } else { LET_PASS_BACKLOG };
-        let lane = match (self.live.front(), self.record.front()) {
+    fn urgent(&self) -> Option<Lane> {
+        let backlog: usize = self.record.iter().take(BACKLOG).map(|job| job.turn.writes()).sum();
+        let let_pass = if backlog < BACKLOG { LET_PASS } else { LET_PASS_BACKLOG };
+        Some(match (self.live.front(), self.record.front()) {
             (None, None) => return None,
             (Some(_), None) => Lane::Live,
             (None, Some(_)) => Lane::Record,
             // What was live before it came may be what it builds on.
-            (Some(live), Some(record)) if self.passed < let_pass || live.n < record.n => Lane::Live,
+            (Some(live), Some(record)) if self.passed < let_pass || live.turn.n < record.turn.n => {
+                Lane::Live
+            }
             (Some(_), Some(_)) => Lane::Record,
-        };
-        self.passed = if lane == Lane::Live { self.passed.saturating_add(1) } else { 0 };
-        Some(lane)
+        })
     }
 }
 
@@ -76,13 +109,39 @@ struct Room {
     capacity: usize,
 }
 
-/// An operation with the place that it takes in its lane, given back once it is answered.
+/// An operation in the queue.
 pub(super) struct Job {
     pub(super) operation: Box<dyn Operation>,
-    pub(super) place: OwnedSemaphorePermit,
+    pub(super) turn: Turn,
+}
+
+/// An operation's position, and the places that it takes in its lane until it is answered.
+pub(super) struct Turn {
+    lane: Lane,
+    pub(super) urgency: Urgency,
+    places: OwnedSemaphorePermit,
     queued_at: Instant,
     /// Its place among all that ever came, whatever their lane.
     n: u64,
+}
+
+impl Turn {
+    fn new(lane: Lane, urgency: Urgency, places: OwnedSemaphorePermit) -> Self {
+        Self { lane, urgency, places, queued_at: Instant::now(), n: 0 }
+    }
+
+    /// How many callers the operation has.
+    pub(super) fn writes(&self) -> usize {
+        self.places.num_permits()
+    }
+}
+
+impl Job {
+    /// Takes the writes of `group`, if this is a group of the same kind with room.
+    fn absorb<W: Merge>(&mut self, group: &mut Group<W>) -> bool {
+        let operation: &mut dyn Any = &mut *self.operation;
+        operation.downcast_mut::<Group<W>>().is_some_and(|own| own.absorb(group))
+    }
 }
 
 impl Room {
@@ -96,6 +155,7 @@ impl Queue {
         Self {
             lanes: Mutex::default(),
             arrived: Notify::new(),
+            epoch: Instant::now(),
             live: Room::of(live_capacity),
             record: Room::of(live_capacity),
             bulk: Room::of(bulk_capacity),
@@ -145,32 +205,95 @@ impl Queue {
             if lanes.closed {
                 return Err(StoreError::Closed);
             }
-            lanes.so_far += 1;
-            lanes.urgent_so_far += u64::from(lane != Lane::Bulk);
-            let job = Job { operation, place, queued_at: Instant::now(), n: lanes.so_far };
-            lanes.of(lane).push_back(job);
+            lanes.append(Job { operation, turn: Turn::new(lane, Urgency::Now, place) });
         }
         self.arrived.notify_one();
         Ok(())
     }
 
-    /// The next operation of those that go before bulk.
-    pub(super) fn pop_urgent(&self) -> Option<Job> {
-        let (lane, job) = {
-            let mut lanes = self.lanes.lock();
-            let lane = lanes.urgent()?;
-            (lane, lanes.of(lane).pop_front()?)
+    /// Adds a write to a waiting group of its kind, or queues it as a new group. Full: waits for room.
+    pub(super) async fn merge<W: Merge>(
+        &self,
+        lane: Lane,
+        urgency: Urgency,
+        mut group: Group<W>,
+    ) -> Result<(), StoreError> {
+        let place = Arc::clone(&self.room(lane).permits).acquire_owned().await;
+        let place = place.map_err(|_| StoreError::Closed)?;
+        let mut guard = self.lanes.lock();
+        let lanes = &mut *guard;
+        if lanes.closed {
+            return Err(StoreError::Closed);
+        }
+        lanes.so_far += 1;
+        let n = lanes.so_far;
+        let joined = match urgency {
+            // Only the last, so that it passes nothing.
+            Urgency::Now => lanes.of(lane).back_mut().and_then(|job| {
+                (job.turn.urgency == urgency && job.absorb(&mut group)).then_some(job)
+            }),
+            Urgency::NextTick => lanes.gathering.iter_mut().find_map(|(_, job)| {
+                (job.turn.lane == lane && job.absorb(&mut group)).then_some(job)
+            }),
         };
-        Some(taken(lane, job))
+        if let Some(job) = joined {
+            job.turn.places.merge(place);
+            job.turn.n = n;
+            if job.turn.writes() < GROUP_SIZE {
+                return Ok(());
+            }
+        } else {
+            let job = Job { operation: Box::new(group), turn: Turn::new(lane, urgency, place) };
+            match urgency {
+                Urgency::Now => lanes.append(job),
+                Urgency::NextTick => lanes.gathering.push((self.next_tick(lane), job)),
+            }
+        }
+        lanes.release_due();
+        self.arrived.notify_one();
+        Ok(())
+    }
+
+    fn next_tick(&self, lane: Lane) -> Instant {
+        let tick_ms = lane.tick().as_millis();
+        let next_ms = (self.epoch.elapsed().as_millis() / tick_ms + 1) * tick_ms;
+        self.epoch + Duration::from_millis(u64::try_from(next_ms).unwrap_or(0))
+    }
+
+    /// Puts the writes of a failed group at the front of its lane.
+    pub(super) fn put_back(&self, mut turn: Turn, retries: Vec<Box<dyn Operation>>) {
+        let mut lanes = self.lanes.lock();
+        for operation in retries.into_iter().rev() {
+            let places = turn.places.split(1).expect("each write of a group has a place");
+            lanes.of(turn.lane).push_front(Job { operation, turn: Turn { places, ..turn } });
+        }
+    }
+
+    /// The next operation of those that go before bulk, if it is wanted.
+    pub(super) fn pop_urgent(&self, is_wanted: impl Fn(&Turn) -> bool) -> Option<Job> {
+        let job = {
+            let mut lanes = self.lanes.lock();
+            lanes.release_due();
+            let lane = lanes.urgent()?;
+            lanes.of(lane).front().filter(|job| is_wanted(&job.turn))?;
+            lanes.passed = if lane == Lane::Live { lanes.passed.saturating_add(1) } else { 0 };
+            lanes.of(lane).pop_front()?
+        };
+        Some(taken(job))
     }
 
     pub(super) fn pop_bulk(&self) -> Option<Job> {
         let job = self.lanes.lock().bulk.pop_front()?;
-        Some(taken(Lane::Bulk, job))
+        Some(taken(job))
     }
 
     pub(super) fn waiting(&self, lane: Lane) -> usize {
-        self.lanes.lock().of(lane).len()
+        self.lanes.lock().of(lane).iter().map(|job| job.turn.writes()).sum()
+    }
+
+    /// Whether a live operation waits that no tick has delayed.
+    pub(super) fn is_anyone_waiting(&self) -> bool {
+        self.lanes.lock().live.iter().any(|job| job.turn.urgency == Urgency::Now)
     }
 
     /// Whether nothing waits but bulk turns.
@@ -192,8 +315,9 @@ impl Queue {
     /// Waits until something is queued; false once the queue is closed and empty.
     pub(super) async fn ready(&self) -> bool {
         loop {
-            {
-                let lanes = self.lanes.lock();
+            let next_tick = {
+                let mut lanes = self.lanes.lock();
+                lanes.release_due();
                 if !lanes.is_empty() {
                     return true;
                 }
@@ -202,10 +326,14 @@ impl Queue {
                     self.arrived.notify_one();
                     return false;
                 }
-            }
+                lanes.gathering.iter().map(|(at, _)| *at).min()
+            };
             // `notify_one` stores a permit where nobody waits, so that nothing queued between the
             // look and this line is missed.
-            self.arrived.notified().await;
+            match next_tick {
+                Some(at) => tokio::time::timeout_at(at, self.arrived.notified()).await.unwrap_or(()),
+                None => self.arrived.notified().await,
+            }
         }
     }
 
@@ -213,6 +341,7 @@ impl Queue {
     /// lock time-out after the other.
     pub(super) fn drain(&self) -> Vec<Job> {
         let mut lanes = self.lanes.lock();
+        lanes.release(|_, _| true);
         let Lanes { live, record, bulk, .. } = &mut *lanes;
         live.drain(..).chain(record.drain(..)).chain(bulk.drain(..)).collect()
     }
@@ -228,8 +357,8 @@ impl Queue {
 }
 
 /// Notes how long an operation has waited.
-fn taken(lane: Lane, job: Job) -> Job {
-    let waited = job.queued_at.elapsed();
+fn taken(job: Job) -> Job {
+    let (lane, waited) = (job.turn.lane, job.turn.queued_at.elapsed());
     metrics::histogram!("yunling_store_wait_seconds", "lane" => lane.as_str()).record(waited);
     metrics::histogram!("yunling_store_wait_duration_seconds", "lane" => lane.as_str())
         .record(waited);

@@ -20,6 +20,7 @@ mod insight;
 mod leases;
 mod lists;
 mod lost_answers;
+mod merging;
 mod other_nodes;
 mod outbox;
 mod rows;

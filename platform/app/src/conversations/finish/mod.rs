@@ -2,27 +2,27 @@
 //! callback. The program supplies the callback and what the end means for its request.
 
 mod click_to_call;
+mod end;
 mod facts;
 mod notice;
 
 pub use facts::{ConversationFacts, LegRecord, role_of};
 
+use crate::requests::cache::request_of;
 use crate::{App, trace_context};
-use yunling_domain::Micros;
+use end::End;
 use yunling_domain::batch::BatchOutcome;
 use yunling_domain::callback::duration_s;
 use yunling_domain::campaign::CallResult;
 use yunling_domain::conversation::Summary;
 use yunling_domain::event::ConversationEvent;
-use yunling_store::attempts::{Ending, NewAttempt, finish_attempt};
+use yunling_store::attempts::{Ending, NewAttempt};
 use yunling_store::calls::Cdr;
 use yunling_store::conversations::{NewConversation, Story};
 use yunling_store::deliveries::NewDelivery;
-use yunling_store::requests::RequestState;
 use yunling_store::talks::Talk;
-use yunling_store::trace_contexts::platform_side::note;
 use yunling_store::{
-    DatabaseTransaction, Lane, RequestKind, StoreError, batches, campaigns, requests, talks,
+    Lane, RequestKind, StoreError, Urgency, campaigns, requests,
 };
 
 /// The width of a CDR's callee column.
@@ -53,8 +53,7 @@ pub async fn finish(
     events: &[ConversationEvent],
 ) -> Result<bool, StoreError> {
     let (row, ended_at) = (facts.attempt.queued.clone(), facts.ended_at());
-    let request = requests::get(app.store().reader(), &row.account, &row.request_id).await?;
-    let request = request.ok_or(StoreError::NotFound("request"))?.accepted;
+    let request = request_of(app, &row).await?;
     let kind = request.kind;
     let Records { calls, callbacks, talk, result } = records(app, facts, request).await?;
     // A campaign number that goes back to waiting has had no call.
@@ -74,34 +73,15 @@ pub async fn finish(
         }),
         deliveries: if is_call { callbacks } else { Vec::new() },
     };
-    let (has_callback, traceparent) = (!ending.deliveries.is_empty(), trace_context::current());
-    let is_first = app
-        .store()
-        .writer()
-        .write_patiently(Lane::Record, move |tx| {
-            Box::pin(async move {
-                if !finish_attempt(tx, &row.account, &ending).await? {
-                    return Ok(false);
-                }
-                if let Some((callback, traceparent)) = ending.deliveries.first().zip(traceparent) {
-                    note(tx, &callback.id, &traceparent, ended_at).await?;
-                }
-                if row.info.is_some() {
-                    yunling_store::centre::visits::close(
-                        tx,
-                        &row.account,
-                        &row.conversation_id,
-                        ended_at,
-                    )
-                    .await?;
-                }
-                if let Some(talk) = talk.filter(|_| is_call) {
-                    talks::finish(tx, &row.account, &talk).await?;
-                }
-                result.write(tx, &row, ended_at).await.map(|()| true)
-            })
-        })
-        .await?;
+    let has_callback = !ending.deliveries.is_empty();
+    // A person or an agent's desktop may wait for the end of a conversation between people.
+    let urgency = if row.has_legs() { Urgency::Now } else { Urgency::NextTick };
+    let (talk, traceparent) = (talk.filter(|_| is_call), trace_context::current());
+    let end = End { row, ending, talk, result, traceparent };
+    let is_first = app.store().writer().merge(Lane::Record, urgency, end).await?;
+    if kind != RequestKind::Batch {
+        app.request_cache().forget(&facts.attempt.queued);
+    }
     if is_first && is_call {
         count(facts, kind);
         if has_callback {
@@ -138,25 +118,6 @@ async fn records(
             click_to_call::records(app, facts, &request, ending, hangup_reason)
         }
     })
-}
-
-impl RequestResult {
-    async fn write(
-        self,
-        tx: &DatabaseTransaction,
-        row: &NewAttempt,
-        at: Micros,
-    ) -> Result<(), StoreError> {
-        match self {
-            // Their feed jobs finish these requests, after the last number.
-            Self::Batch(outcome) => {
-                return batches::note_result(tx, &row.request_id, at, outcome).await;
-            }
-            Self::Campaign(ended) => return campaigns::note_result(tx, &row.call_id, &ended).await,
-            Self::Single => {}
-        }
-        requests::set_state(tx, &row.account, &row.request_id, RequestState::Finished).await
-    }
 }
 
 /// The fields of a leg's CDR that do not depend on the program.

@@ -10,10 +10,11 @@ use std::sync::atomic::Ordering;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::Party;
 use yunling_domain::event::EventBody;
-use yunling_domain::{AccountId, Fault, Termination};
+use yunling_domain::{AccountId, Fault, Micros, Termination};
 use yunling_store::attempts::Attempt;
 use yunling_store::calls::CallFilter;
 use yunling_store::deliveries::{DeliveryFilter, DeliveryState, Resend};
+use yunling_store::requests::RequestState;
 use yunling_store::{PageRequest, attempts};
 
 const PAGE: PageRequest = PageRequest { after: None, limit: 10 };

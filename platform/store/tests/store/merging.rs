@@ -1,0 +1,146 @@
+//! Writes of one kind share their statements, and each still has its own outcome.
+use futures_util::future::join_all;
+use sea_orm::ConnectionTrait;
+use serde_json::json;
+use yunling_store::{
+    DatabaseTransaction, Lane, Merge, StoreError, Urgency,
+    attempts::{self, AttemptState, Invite, Reply},
+};
+
+use crate::{
+    database::{TestDatabase, execute, number, write},
+    rows::{NOON, account, claimed, ending, node},
+};
+
+/// Inserts a number, or panics at a negative one. Its outcome is the size of its group.
+struct Mark(i64);
+
+impl Merge for Mark {
+    type Output = usize;
+
+    async fn write_all(tx: &DatabaseTransaction, marks: &[Self]) -> Result<Vec<usize>, StoreError> {
+        let rows: Vec<_> = marks.iter().map(|mark| format!("({})", mark.0)).collect();
+        tx.execute_unprepared(&format!("INSERT INTO mark VALUES {}", rows.join(", "))).await?;
+        assert!(marks.iter().all(|mark| mark.0 >= 0));
+        Ok(vec![marks.len(); marks.len()])
+    }
+}
+
+async fn database() -> TestDatabase {
+    let database = TestDatabase::fresh().await;
+    execute(&database.store, "CREATE TABLE mark (n BIGINT PRIMARY KEY)").await.unwrap();
+    database
+}
+
+/// Queues all before the writer runs: the test's runtime has one thread.
+async fn mark_all(
+    database: &TestDatabase,
+    urgency: Urgency,
+    numbers: impl Iterator<Item = i64>,
+) -> Vec<Result<usize, StoreError>> {
+    let writer = database.store.writer();
+    join_all(numbers.map(|n| writer.merge(Lane::Record, urgency, Mark(n)))).await
+}
+
+#[tokio::test]
+async fn writes_that_wait_together_share_a_statement() {
+    let database = database().await;
+    let sizes = mark_all(&database, Urgency::Now, 0..20).await;
+    assert!(sizes.iter().all(|size| matches!(size, Ok(20))), "{sizes:?}");
+    // Ticks may fall between them, but a group has an upper limit.
+    let sizes = mark_all(&database, Urgency::NextTick, 100..700).await;
+    let largest = sizes.into_iter().map(Result::unwrap).max().unwrap();
+    assert!((2..=256).contains(&largest), "{largest}");
+    assert_eq!(number(&database.store, "SELECT COUNT(*) FROM mark").await, 620);
+}
+
+#[tokio::test]
+async fn a_write_that_fails_its_group_fails_only_its_own_caller() {
+    for urgency in [Urgency::Now, Urgency::NextTick] {
+        let database = database().await;
+        let outcomes = mark_all(&database, urgency, [1, 2, 1, -1, 3].into_iter()).await;
+        assert!(
+            matches!(
+                outcomes[..],
+                [Ok(_), Ok(_), Err(StoreError::Conflict(_)), Err(StoreError::Panicked(_)), Ok(_)]
+            ),
+            "{outcomes:?}"
+        );
+        assert_eq!(number(&database.store, "SELECT COUNT(*) FROM mark").await, 3);
+        assert_eq!(database.store.writer().waiting(Lane::Record), 0);
+    }
+}
+
+#[tokio::test]
+async fn a_write_that_waits_for_its_tick_precedes_later_records_and_the_close() {
+    let database = database().await;
+    let writer = database.store.writer();
+    let later = writer.write(Lane::Record, |tx| {
+        Box::pin(async move { Ok(tx.execute_unprepared("DELETE FROM mark").await?.rows_affected()) })
+    });
+    let (first, deleted) =
+        tokio::join!(writer.merge(Lane::Record, Urgency::NextTick, Mark(1)), later);
+    assert_eq!((first.unwrap(), deleted.unwrap()), (1, 1));
+
+    let last = writer.merge(Lane::Live, Urgency::NextTick, Mark(2));
+    let (last, closed) = tokio::join!(last, database.store.clone().close());
+    closed.unwrap();
+    assert_eq!(last.unwrap(), 1);
+}
+
+#[tokio::test]
+async fn each_attempt_of_a_statement_has_its_own_outcome() {
+    let database = TestDatabase::fresh().await;
+    let store = &database.store;
+    let (one, two, three) =
+        (claimed(store, "a", "1").await, claimed(store, "b", "2").await, claimed(store, "a", "3").await);
+    let ids = [one.id, two.id, three.id];
+    let marked = write!(store, |tx| async {
+        let (a, b) = (account("a"), account("b"));
+        let ours = Invite {
+            node: node(10_000),
+            trunk: "carrier-a".to_owned(),
+            try_no: 1,
+            from_number: "01080001001".to_owned(),
+            rule: None,
+            at: NOON,
+        };
+        let theirs = Invite { node: node(10_001), ..ours.clone() };
+        let invites =
+            [(&a, ids[0], &ours), (&a, ids[0], &ours), (&b, ids[1], &ours), (&a, ids[2], &theirs)];
+        attempts::mark_all_invited(tx, &invites).await
+    });
+    assert_eq!(marked.unwrap(), [true, false, true, false]);
+
+    let replies = [("a", ids[0], false), ("a", ids[0], true), ("b", ids[1], false), ("a", ids[2], true)];
+    let replies = replies.map(|(tenant, id, is_answer)| {
+        let answer = is_answer.then(|| (NOON.plus_ms(9), json!({ "tag": id })));
+        let reply = Reply { account: account(tenant), id, ring_at: Some(NOON), answer };
+        store.writer().merge(Lane::Live, Urgency::Now, reply)
+    });
+    let stored: Vec<_> = join_all(replies).await.into_iter().map(Result::unwrap).collect();
+    assert_eq!(stored, [true, true, true, false]);
+    for (attempt, state, dialog) in [
+        (&one, AttemptState::Answered, Some(json!({ "tag": one.id }))),
+        (&two, AttemptState::Invited, None),
+        (&three, AttemptState::Claimed, None),
+    ] {
+        let queued = &attempt.queued;
+        let row = attempts::of_call(store.reader(), &queued.account, &queued.call_id).await;
+        let row = row.unwrap().unwrap();
+        assert_eq!((row.state, row.dialog), (state, dialog));
+    }
+
+    let (first, second) = (ending(&one), ending(&two));
+    let ended = write!(store, |tx| async {
+        let (a, b) = (account("a"), account("b"));
+        attempts::finish_attempts(tx, &[(&a, &first), (&b, &second), (&a, &first)]).await
+    });
+    assert_eq!(ended.unwrap(), [true, true, false]);
+    for table in ["\"call\"", "call_tally", "conversation", "delivery"] {
+        for tenant in ["a", "b"] {
+            let sql = format!("SELECT COUNT(*) FROM {table} WHERE account = '{tenant}'");
+            assert_eq!(number(store, &sql).await, 1, "{sql}");
+        }
+    }
+}
