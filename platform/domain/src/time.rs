@@ -1,6 +1,6 @@
 //! Instants and how they are printed. The only clock is the caller's: an instant is an argument.
 
-use chrono::{DateTime, SecondsFormat, TimeZone, Timelike, Utc};
+use chrono::{DateTime, Datelike, SecondsFormat, TimeZone, Timelike, Utc};
 use chrono_tz::Tz;
 use serde::{Deserialize, Serialize};
 
@@ -48,7 +48,11 @@ impl Micros {
     /// `YYYYMMDDHHmmss` in a zone: the published interface's only form of time (RESOLUTIONS, time
     /// zone: 14 digits always).
     pub fn stamp14(&self, zone: Tz) -> String {
-        self.local(zone).format("%Y%m%d%H%M%S").to_string()
+        // An export prints millions of these, and `format` parses its pattern each time.
+        let local = self.local(zone).naive_local();
+        let date = local.year().unsigned_abs() * 10_000 + local.month() * 100 + local.day();
+        let time = local.hour() * 10_000 + local.minute() * 100 + local.second();
+        format!("{:014}", u64::from(date) * 1_000_000 + u64::from(time))
     }
 
     /// RFC 3339 with microseconds and the zone's offset: the form of our own interfaces.
