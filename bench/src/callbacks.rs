@@ -1,9 +1,10 @@
 //! The server of a customer that callbacks come to. It counts them, and answers 200 at once.
 
-use std::collections::HashSet;
+use std::collections::{HashMap, HashSet};
 use std::net::SocketAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
+use std::time::Instant;
 
 use anyhow::{Context as _, Result};
 use parking_lot::Mutex;
@@ -19,6 +20,8 @@ const OK: &[u8] = b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n";
 #[derive(Default)]
 pub(crate) struct Callbacks {
     calls: Mutex<HashSet<String>>,
+    /// When each number had its first.
+    pub(crate) first_at: Mutex<HashMap<String, Instant>>,
     /// Repeats too.
     pub(crate) all: AtomicUsize,
     /// Those whose call was answered and spoken to.
@@ -35,6 +38,7 @@ impl Callbacks {
         self.all.fetch_add(1, Ordering::Relaxed);
         let Ok(body) = serde_json::from_slice::<Value>(body) else { return };
         let text = |field: &str| body[field].as_str().unwrap_or_default().to_owned();
+        self.first_at.lock().entry(text("to")).or_insert_with(Instant::now);
         if self.calls.lock().insert(text("callid")) && text("result") == "0" {
             self.delivered.fetch_add(1, Ordering::Relaxed);
         }

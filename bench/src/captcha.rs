@@ -2,6 +2,7 @@
 //! so that one clock measures both ends.
 
 mod accepting;
+mod whole_batch;
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -65,6 +66,9 @@ pub(crate) struct Captcha {
     /// Instead of captchas: so many batches are taken in one after the other, beside single notices
     #[arg(long, default_value_t = 0)]
     accepting: u32,
+    /// Receives callbacks here, and measures until the batch's last one instead
+    #[arg(long)]
+    receive: Option<SocketAddr>,
 }
 
 /// What the carrier has seen.
@@ -73,6 +77,8 @@ struct Seen {
     /// When each number was first invited.
     invited: HashMap<String, Instant>,
     batch_calls: usize,
+    /// When each number was first hung up on.
+    ended: HashMap<String, Instant>,
 }
 
 impl Captcha {
@@ -87,6 +93,9 @@ impl Captcha {
         told::tell(&json!({ "at": "ready" }));
         if self.accepting > 0 {
             return self.measure_accepting().await;
+        }
+        if let Some(receive) = self.receive {
+            return self.measure_whole_batch(receive, &seen).await;
         }
         let mut accepted_in_ms = None;
         if self.batch > 0 {
@@ -183,9 +192,8 @@ async fn carry(socket: Arc<UdpSocket>, seen: Arc<Mutex<Seen>>) {
                     let mut seen = seen.lock();
                     if !request.user.starts_with(CAPTCHAS) {
                         seen.batch_calls += 1;
-                    } else if !seen.invited.contains_key(request.user) {
-                        seen.invited.insert(request.user.to_owned(), at);
                     }
+                    seen.invited.entry(request.user.to_owned()).or_insert(at);
                 }
                 let (ringing, answer) =
                     (request.answer(180, "Ringing", ""), request.answered(&socket));
@@ -198,7 +206,10 @@ async fn carry(socket: Arc<UdpSocket>, seen: Arc<Mutex<Seen>>) {
                 });
             }
             "ACK" => {}
-            _ => {
+            method => {
+                if let ("BYE", Some(callee)) = (method, request.callee()) {
+                    seen.lock().ended.entry(callee.to_owned()).or_insert(at);
+                }
                 let _ = socket.send_to(request.answer(200, "OK", "").as_bytes(), from).await;
             }
         }
@@ -226,6 +237,12 @@ impl<'t> Request<'t> {
         };
         let copied = lines.take_while(|line| !line.is_empty()).filter(is_copied).collect();
         Some(Self { method, user, copied })
+    }
+
+    /// The user part of To.
+    fn callee(&self) -> Option<&'t str> {
+        let to = self.copied.iter().find(|line| line.to_ascii_lowercase().starts_with("to:"))?;
+        to.split_once("sip:")?.1.split('@').next()
     }
 
     fn answer(&self, code: u16, reason: &str, rest: &str) -> String {

@@ -68,7 +68,7 @@ impl Captcha {
         Ok(())
     }
 
-    fn notice(&self, to: &str) -> Value {
+    pub(super) fn notice(&self, to: &str) -> Value {
         json!({
             "appid": self.appid, "to": to, "times": 1,
             "contents": [{ "type": "voice", "content": self.content }],

@@ -74,8 +74,9 @@ pub(crate) async fn note(
             continue;
         }
         let at = record.started_at.0 - record.started_at.0.rem_euclid(QUARTER_US);
-        let usage =
-            quarters.entry((account, at, record.application.as_str(), record.kind.as_str())).or_default();
+        let usage = quarters
+            .entry((account, at, record.application.as_str(), record.kind.as_str()))
+            .or_default();
         usage.billable_min += i64::from(record.duration_s.div_ceil(60));
         if is_counted {
             usage.calls += 1;
@@ -83,17 +84,20 @@ pub(crate) async fn note(
             usage.talk_s += i64::from(record.duration_s);
         }
     }
-    let rows = quarters.into_iter().map(|((account, at, application, kind), usage)| ActiveModel {
-        id: NotSet,
-        account: Set(account.to_string()),
-        at: Set(at),
-        application: Set(application.to_owned()),
-        kind: Set(kind.to_owned()),
-        calls: Set(usage.calls),
-        answered: Set(usage.answered),
-        talk_s: Set(usage.talk_s),
-        billable_min: Set(usage.billable_min),
-    }).collect();
+    let rows = quarters
+        .into_iter()
+        .map(|((account, at, application, kind), usage)| ActiveModel {
+            id: NotSet,
+            account: Set(account.to_string()),
+            at: Set(at),
+            application: Set(application.to_owned()),
+            kind: Set(kind.to_owned()),
+            calls: Set(usage.calls),
+            answered: Set(usage.answered),
+            talk_s: Set(usage.talk_s),
+            billable_min: Set(usage.billable_min),
+        })
+        .collect();
     backend::insert_all(tx, rows).await
 }
 

@@ -3,8 +3,7 @@
 use std::collections::HashSet;
 
 use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter,
-    sea_query::OnConflict,
+    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, sea_query::OnConflict,
 };
 use yunling_domain::campaign::Rule;
 use yunling_domain::{AccountId, Micros};
@@ -108,7 +107,8 @@ pub async fn among(
     let rows = numbers.iter().map(|number| [sea_orm::Value::from(*number)]);
     let (rows, mut values) = backend::rows(rows, &[None::<String>.into()]);
     values.push(account.as_str().into());
-    let sql = format!("SELECT number FROM do_not_call WHERE number IN (VALUES {rows}) AND account = ?");
+    let sql =
+        format!("SELECT number FROM do_not_call WHERE number IN (VALUES {rows}) AND account = ?");
     let found: Vec<String> = backend::query(connection, &sql, values).await?;
     Ok(found.into_iter().collect())
 }

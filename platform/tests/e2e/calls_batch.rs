@@ -128,7 +128,9 @@ async fn a_call_takes_few_round_trips_to_postgresql() {
     let others = counts.others.load(Ordering::Relaxed);
     // Jobs and sweeps poll at a fixed rate, so a slow machine is allowed more of them.
     let polls = POLLS_PER_S * (began.elapsed().as_secs() as usize + 1);
-    eprintln!("{CALLS} calls: {writer} by the writer, {others} by others, {polls} allowed as polls");
+    eprintln!(
+        "{CALLS} calls: {writer} by the writer, {others} by others, {polls} allowed as polls"
+    );
     assert!((1..=4 * CALLS).contains(&writer), "{writer} round trips by the writer");
     assert!(others <= CALLS + polls, "{others} round trips by readers and jobs");
     batch::all_done(&world, &id, &to).await;

@@ -32,7 +32,8 @@ impl ClaimedAhead {
     pub(super) fn answered(&mut self, endpoint: i64, is_fast: bool, now: Instant) {
         if !is_fast {
             self.fast.remove(&endpoint);
-            self.withdrawn.extend(self.waiting.remove(&endpoint).into_iter().flat_map(|(_, rest)| rest));
+            self.withdrawn
+                .extend(self.waiting.remove(&endpoint).into_iter().flat_map(|(_, rest)| rest));
         } else if self.fast.len() < MAX_FAST || self.fast.contains_key(&endpoint) {
             self.fast.insert(endpoint, now);
         }
@@ -59,7 +60,11 @@ impl ClaimedAhead {
     }
 
     /// Offers an endpoint's deliveries to `seat`, which returns those that still wait.
-    pub(super) fn offer(&mut self, endpoint: i64, seat: impl FnOnce(Vec<Delivery>) -> Vec<Delivery>) {
+    pub(super) fn offer(
+        &mut self,
+        endpoint: i64,
+        seat: impl FnOnce(Vec<Delivery>) -> Vec<Delivery>,
+    ) {
         let Some((claimed_at, deliveries)) = self.waiting.remove(&endpoint) else { return };
         let rest = seat(deliveries);
         if !rest.is_empty() {

@@ -292,7 +292,8 @@ impl Deliverer {
         match ended {
             Ok((_, ended)) => {
                 self.lanes.leave(&id, ended.answered);
-                let latency_ms = ended.acknowledged.as_ref().map(|record| record.attempt.latency_ms);
+                let latency_ms =
+                    ended.acknowledged.as_ref().map(|record| record.attempt.latency_ms);
                 let is_fast = latency_ms.is_some_and(|ms| ms <= FAST_MS);
                 self.ahead.answered(endpoint, is_fast, Instant::now());
                 if let Some(record) = ended.acknowledged {

@@ -10,10 +10,12 @@ mod captcha;
 mod cdr;
 mod centre;
 mod child;
+mod database;
 mod deliveries;
 mod node;
 mod peer;
 mod queue;
+mod relay;
 mod table;
 mod usage;
 mod whole;
@@ -54,6 +56,8 @@ enum Subject {
     Captcha(captcha::Captchas),
     /// Call records: searches, deep pages and exports among many
     Cdr(cdr::Cdrs),
+    /// PostgreSQL: round trips per call, and batches and captchas with 2 ms of latency
+    Database(centre::Options),
     /// Callbacks: how many a second are signed and delivered, beside a bare HTTP client
     Deliveries(deliveries::Callbacks),
     /// Queues: the CPU and memory of waiting callers, and the time to route a call
@@ -152,6 +156,7 @@ impl Bench {
             Subject::Bridge(bridges) => bridges.run(workspace),
             Subject::Captcha(captchas) => captchas.run(workspace),
             Subject::Cdr(cdrs) => cdrs.run(workspace),
+            Subject::Database(options) => options.run(workspace, "database", database::measure),
             Subject::Deliveries(callbacks) => callbacks.run(workspace),
             Subject::Queue(options) => options.run(workspace, "queue", queue::measure),
             Subject::Agents(options) => options.run(workspace, "agents", agents::measure),

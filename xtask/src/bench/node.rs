@@ -19,7 +19,7 @@ const NODE: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 1));
 pub(super) const CUSTOMER: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 4));
 /// The tenant's names; any do.
 pub(super) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";
-const TOKEN: &str = "0123456789abcdef0123456789abcdef";
+pub(super) const TOKEN: &str = "0123456789abcdef0123456789abcdef";
 pub(super) const APPID: &str = "11111111111111111111111111111111";
 pub(super) const CONTENT: &str = "prompt.wav";
 /// How long a start may take.

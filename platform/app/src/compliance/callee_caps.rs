@@ -11,7 +11,10 @@ use yunling_domain::campaign::{Caps, PastCall, Zones};
 use yunling_domain::policy::CalleeFacts;
 use yunling_domain::{AccountId, CallId, Micros, Number};
 use yunling_store::campaigns::platform_side::{hold_callees, past_calls};
-use yunling_store::{ConnectionTrait, DatabaseTransaction, Lane, Merge, RequestKind, StoreError, Urgency, attempts, calls, do_not_call};
+use yunling_store::{
+    ConnectionTrait, DatabaseTransaction, Lane, Merge, RequestKind, StoreError, Urgency, attempts,
+    calls, do_not_call,
+};
 
 /// The facts for the gate. A call that its callee asks for has none.
 ///

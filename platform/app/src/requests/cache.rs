@@ -43,7 +43,8 @@ pub async fn request_of(app: &App, row: &NewAttempt) -> Result<NewRequest, Store
     let read = || async {
         let found = requests::get(app.store().reader(), &row.account, &row.request_id).await?;
         let request = found.ok_or(StoreError::NotFound("request"))?.accepted;
-        if !matches!(request.kind, RequestKind::Notice | RequestKind::Captcha | RequestKind::Batch) {
+        if !matches!(request.kind, RequestKind::Notice | RequestKind::Captcha | RequestKind::Batch)
+        {
             app.request_cache().forget(row);
         }
         Ok::<_, StoreError>(request)

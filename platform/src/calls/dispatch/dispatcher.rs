@@ -226,7 +226,10 @@ impl Dispatcher {
     }
 
     /// Claims what waits, where it may.
-    async fn claim(&mut self, room: [usize; AttemptLane::ALL.len()]) -> Result<Claimed, StoreError> {
+    async fn claim(
+        &mut self,
+        room: [usize; AttemptLane::ALL.len()],
+    ) -> Result<Claimed, StoreError> {
         let now = self.context.app.clock().now();
         let mut claim = Claim {
             node: self.context.node,

@@ -51,7 +51,16 @@ impl LegWriter {
     ) -> Self {
         let (store, node) = (context.app.store().clone(), context.node);
         let urgency = if row.has_legs() { Urgency::Now } else { Urgency::NextTick };
-        Self { store, node, account: row.account.clone(), id, cap, urgency, ring_at: None, writing: JoinSet::new() }
+        Self {
+            store,
+            node,
+            account: row.account.clone(),
+            id,
+            cap,
+            urgency,
+            ring_at: None,
+            writing: JoinSet::new(),
+        }
     }
 
     /// Commits that an INVITE is about to leave; after this the row is never dialled again.

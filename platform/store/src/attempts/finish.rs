@@ -1,6 +1,8 @@
 use std::collections::HashSet;
 
-use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, Value, sea_query::Expr};
+use sea_orm::{
+    ColumnTrait, ConnectionTrait, EntityTrait, ExprTrait, QueryFilter, Value, sea_query::Expr,
+};
 use yunling_domain::{AccountId, ConversationId, Micros, RequestId};
 
 use super::AttemptState;

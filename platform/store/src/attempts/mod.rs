@@ -27,8 +27,8 @@ pub use held::{Load, held, load, of_conversation, of_live_conversation, unconnec
 pub use live::under_way_to;
 use outlook::Outlook;
 pub use progress::{
-    insert_invited, insert_started, insert_undialled, mark_cancelled,
-    mark_confirmed, mark_left, mark_to_end, set_info,
+    insert_invited, insert_started, insert_undialled, mark_cancelled, mark_confirmed, mark_left,
+    mark_to_end, set_info,
 };
 
 use crate::{

@@ -331,7 +331,9 @@ impl Queue {
             // `notify_one` stores a permit where nobody waits, so that nothing queued between the
             // look and this line is missed.
             match next_tick {
-                Some(at) => tokio::time::timeout_at(at, self.arrived.notified()).await.unwrap_or(()),
+                Some(at) => {
+                    tokio::time::timeout_at(at, self.arrived.notified()).await.unwrap_or(())
+                }
                 None => self.arrived.notified().await,
             }
         }

@@ -76,7 +76,9 @@ async fn a_write_that_waits_for_its_tick_precedes_later_records_and_the_close() 
     let database = database().await;
     let writer = database.store.writer();
     let later = writer.write(Lane::Record, |tx| {
-        Box::pin(async move { Ok(tx.execute_unprepared("DELETE FROM mark").await?.rows_affected()) })
+        Box::pin(
+            async move { Ok(tx.execute_unprepared("DELETE FROM mark").await?.rows_affected()) },
+        )
     });
     let (first, deleted) =
         tokio::join!(writer.merge(Lane::Record, Urgency::NextTick, Mark(1)), later);
@@ -92,8 +94,11 @@ async fn a_write_that_waits_for_its_tick_precedes_later_records_and_the_close() 
 async fn each_attempt_of_a_statement_has_its_own_outcome() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
-    let (one, two, three) =
-        (claimed(store, "a", "1").await, claimed(store, "b", "2").await, claimed(store, "a", "3").await);
+    let (one, two, three) = (
+        claimed(store, "a", "1").await,
+        claimed(store, "b", "2").await,
+        claimed(store, "a", "3").await,
+    );
     let ids = [one.id, two.id, three.id];
     let marked = write!(store, |tx| async {
         let (a, b) = (account("a"), account("b"));
@@ -112,7 +117,8 @@ async fn each_attempt_of_a_statement_has_its_own_outcome() {
     });
     assert_eq!(marked.unwrap(), [true, false, true, false]);
 
-    let replies = [("a", ids[0], false), ("a", ids[0], true), ("b", ids[1], false), ("a", ids[2], true)];
+    let replies =
+        [("a", ids[0], false), ("a", ids[0], true), ("b", ids[1], false), ("a", ids[2], true)];
     let replies = replies.map(|(tenant, id, is_answer)| {
         let answer = is_answer.then(|| (NOON.plus_ms(9), json!({ "tag": id })));
         let reply = Reply { account: account(tenant), id, ring_at: Some(NOON), answer };

@@ -48,7 +48,8 @@ impl RoundTrips {
                 let sent = &buffer[..count];
                 is_writer = is_writer || sent.windows(WRITER.len()).any(|part| part == WRITER);
                 if is_answered.swap(false, Ordering::Relaxed) {
-                    if is_writer { &self.writer } else { &self.others }.fetch_add(1, Ordering::Relaxed);
+                    if is_writer { &self.writer } else { &self.others }
+                        .fetch_add(1, Ordering::Relaxed);
                 }
                 to_server.write_all(sent).await?;
             }

@@ -24,7 +24,8 @@ impl Merge for End {
         let endings: Vec<_> = ends.iter().map(|end| (&end.row.account, &end.ending)).collect();
         let firsts = finish_attempts(tx, &endings).await?;
         let (mut singles, mut results) = (Vec::new(), Vec::new());
-        for (Self { row, ending, talk, result, traceparent }, is_first) in ends.iter().zip(&firsts) {
+        for (Self { row, ending, talk, result, traceparent }, is_first) in ends.iter().zip(&firsts)
+        {
             if !is_first {
                 continue;
             }

@@ -21,9 +21,7 @@ use yunling_store::calls::Cdr;
 use yunling_store::conversations::{NewConversation, Story};
 use yunling_store::deliveries::NewDelivery;
 use yunling_store::talks::Talk;
-use yunling_store::{
-    Lane, RequestKind, StoreError, Urgency, campaigns, requests,
-};
+use yunling_store::{Lane, RequestKind, StoreError, Urgency, campaigns, requests};
 
 /// The width of a CDR's callee column.
 const RECORDED_CHARS: usize = 32;
