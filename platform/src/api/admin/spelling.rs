@@ -10,6 +10,7 @@ use yunling_domain::error_code::BAD_PARAMETER;
 
 use super::Problem;
 use super::body::{JsonBody, parse};
+use crate::api::language::localized;
 
 /// Further unknown fields are ignored without a warning.
 const MAX_WARNINGS: usize = 50;
@@ -81,7 +82,7 @@ fn walk(
             let detail = format!("unknown field `{name}`: did you mean `{right}`?");
             return Err(AppError::field(BAD_PARAMETER, path, detail));
         } else if warnings.len() < MAX_WARNINGS {
-            warnings.push(format!("unknown field `{path}` was ignored"));
+            warnings.push(localized(format!("unknown field `{path}` was ignored")));
         }
     }
     Ok(())

@@ -1,36 +1,28 @@
 //! Warnings about saved URLs that `callbacks.allow` will block.
 
 use futures_util::future::join_all;
-use poem::Request;
 use serde_json::Value;
 use yunling_app::App;
-use yunling_domain::Lang;
 use yunling_workers::blocked_address;
 
-use crate::api::problem_language;
+use crate::api::language::localized;
 use crate::placeholders::{host_of, is_placeholder};
 
 /// Bounds the DNS lookups of one request.
 const MAX_URLS: usize = 16;
 
 /// A warning for each blocked URL in a document, in the request's language.
-pub(super) async fn of(app: &App, request: &Request, document: &Value) -> Vec<String> {
+pub(super) async fn of(app: &App, document: &Value) -> Vec<String> {
     let mut urls = Vec::new();
     collect("", document, &mut urls);
     urls.truncate(MAX_URLS);
     let blocked = join_all(urls.iter().map(|(_, url)| blocked_address(app, url))).await;
-    let language = problem_language(request.headers());
     let warnings = urls.iter().zip(blocked).filter_map(|((field, _), address)| {
         let address = address?;
-        Some(match language {
-            Lang::Zh => format!(
-                "{field}：{address} 不是公网地址，回调将被拦截。请改用公网地址，或请平台管理员将其加入 callbacks.allow。"
-            ),
-            Lang::En => format!(
-                "{field}: callbacks will be blocked because {address} is not a public address. Use a \
-                 public one, or ask the operator to add it to callbacks.allow."
-            ),
-        })
+        Some(localized(format!(
+            "{field}: callbacks will be blocked because {address} is not a public address. Use a \
+             public one, or ask the operator to add it to callbacks.allow."
+        )))
     });
     warnings.collect()
 }

@@ -7,7 +7,6 @@ mod view;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use poem::Request;
 use poem::web::Data;
 use poem_openapi::param::{Path, Query};
 use poem_openapi::payload::{Binary, Json};
@@ -88,12 +87,11 @@ impl CampaignsApi {
         #[oai(name = "Idempotency-Key")]
         idempotency_key: IdempotencyKey,
         body: SpellChecked<NewCampaign>,
-        request: &Request,
     ) -> Result<OnceAnswer<CreatedAnswer>, Problem> {
         let key = keyed(&idempotency_key, "", &body.value)?;
         let sent = body.value.to_json().unwrap_or_default();
         let made = create::run(&app, &caller.0, &body.value.definition()?, key).await?;
-        let warnings = [body.warnings, url_warnings::of(&app, request, &sent).await].concat();
+        let warnings = [body.warnings, url_warnings::of(&app, &sent).await].concat();
         Ok(OnceAnswer::of(made, |view| {
             CreatedAnswer::Created(Json(Campaign::with_warnings(view, warnings)))
         }))
@@ -172,12 +170,11 @@ impl CampaignsApi {
         #[oai(name = "campaignId")]
         campaign_id: Path<String>,
         body: SpellChecked<NewCampaign>,
-        request: &Request,
     ) -> Result<Json<Campaign>, Problem> {
         let sent = body.value.to_json().unwrap_or_default();
         let (id, definition) = (RequestId::new(campaign_id.0), body.value.definition()?);
         let view = redefine::run(&app, &caller.0, &id, &definition).await?;
-        let warnings = [body.warnings, url_warnings::of(&app, request, &sent).await].concat();
+        let warnings = [body.warnings, url_warnings::of(&app, &sent).await].concat();
         Ok(Json(Campaign::with_warnings(view, warnings)))
     }
 

@@ -11,7 +11,7 @@ use yunling_store::campaigns::{CampaignState, NumberRow, NumberStatus, Progress}
 
 use super::definition::NewCampaign;
 use crate::api::admin::query::shown;
-use crate::api::language::{localized, request_language};
+use crate::api::language::request_language;
 
 /// A campaign's progress.
 #[derive(Debug, Object)]
@@ -138,7 +138,6 @@ pub(super) struct Campaign {
 
 impl Campaign {
     pub(super) fn with_warnings(view: CampaignView, warnings: Vec<String>) -> Self {
-        let warnings: Vec<_> = warnings.iter().map(localized).collect();
         Self { warnings: (!warnings.is_empty()).then_some(warnings), ..Self::from(view) }
     }
 }

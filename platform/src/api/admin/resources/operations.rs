@@ -132,19 +132,19 @@ pub(super) async fn put(
             .filter_map(|change| Some((change.field.clone(), change.new.clone()?)))
             .collect();
         let mut answer = planned(&plan);
-        warn(&mut answer, url_warnings::of(app, request, &Value::Object(changed)).await);
+        warn(&mut answer, url_warnings::of(app, &Value::Object(changed)).await);
         return Ok(json_answer(StatusCode::OK, &answer, None));
     }
     let put = resources::put(app, &editor, kind, &key, sent, condition).await.map_err(Problem)?;
     let status = if put.is_new { StatusCode::CREATED } else { StatusCode::OK };
     let version = put.resource.version;
-    Ok(json_answer(status, &checked(app, request, put).await, Some(version)))
+    Ok(json_answer(status, &checked(app, put).await, Some(version)))
 }
 
 /// What was written, with warnings about its URLs.
-async fn checked(app: &App, request: &Request, put: Put) -> Value {
+async fn checked(app: &App, put: Put) -> Value {
     let mut answer = written(put);
-    let warnings = url_warnings::of(app, request, &answer["resource"]["document"]).await;
+    let warnings = url_warnings::of(app, &answer["resource"]["document"]).await;
     warn(&mut answer, warnings);
     answer
 }
@@ -169,7 +169,7 @@ pub(super) async fn create(
         resources::create(app(request)?, &editor, collection.kind, document, idempotency).await;
     let created = created.map_err(Problem)?;
     let version = created.put.resource.version;
-    let answer = checked(app(request)?, request, created.put).await;
+    let answer = checked(app(request)?, created.put).await;
     let mut answer = json_answer(StatusCode::CREATED, &answer, Some(version));
     if created.replayed {
         answer.headers_mut().insert(REPLAYED, header::HeaderValue::from_static("true"));
