@@ -13,7 +13,8 @@ use std::sync::LazyLock;
 use self::template::{Piece, Template};
 use crate::{Lang, error_code};
 
-const FILES: [&str; 2] = [include_str!("zh.txt"), include_str!("zh-fragments.txt")];
+/// The earlier of two equal matches wins, so separators come first.
+const FILES: [&str; 2] = [include_str!("zh-fragments.txt"), include_str!("zh.txt")];
 /// Longer lines stay in English. With `MAX_LOOKUPS`, this bounds the work that input can cause.
 const MAX_LINE_BYTES: usize = 2048;
 /// The most parts of one line that are looked up. Further parts stay in English.
