@@ -52,15 +52,15 @@ impl Failure {
 
     /// A refusal of the published API. Its fixed English `message` is used only to find the field.
     pub fn of_call(error_code: String, message: &str, detail: Option<String>) -> Self {
+        let detail = detail.unwrap_or_default();
+        let is_path = |text: &str| text.bytes().all(|byte| byte.is_ascii_graphic());
+        let named = detail.split_once(": ").filter(|(path, _)| is_path(path));
         let path = message.strip_prefix("invalid ").or_else(|| message.strip_prefix("missing "));
-        let detail = detail.map(|detail| {
-            let rest = path.and_then(|path| detail.strip_prefix(&format!("{path}: ")));
-            rest.unwrap_or(&detail).to_owned()
-        });
+        let path = path.or(named.map(|(path, _)| path));
         let problem = Problem {
             field: path.and_then(|path| path.split(['[', '.']).next()).map(str::to_owned),
             title: t("呼叫请求被拒绝", "Call request rejected").to_owned(),
-            detail,
+            detail: Some(named.map_or(detail.as_str(), |(_, rest)| rest).to_owned()),
             error_code,
             ..Problem::default()
         };

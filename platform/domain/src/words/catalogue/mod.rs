@@ -11,7 +11,7 @@ use std::collections::HashMap;
 use std::sync::LazyLock;
 
 use self::template::{Piece, Template};
-use crate::{Lang, error_code};
+use crate::{Lang, error_code, policy};
 
 /// The earlier of two equal matches wins, so separators come first.
 const FILES: [&str; 2] = [include_str!("zh-fragments.txt"), include_str!("zh.txt")];
@@ -59,8 +59,9 @@ impl Catalogue {
     fn load() -> Self {
         let (templates, fixed): (Vec<_>, Vec<_>) = entries().partition(|(en, _)| en.contains('{'));
         let titles = error_code::ALL.iter().map(|code| (code.en, code.zh));
+        let rules = policy::Rule::ALL.map(|rule| (rule.en(), rule.zh()));
         Self {
-            fixed: titles.chain(fixed).collect(),
+            fixed: titles.chain(rules).chain(fixed).collect(),
             templates: templates.into_iter().map(|(en, zh)| Template::parse(en, zh)).collect(),
         }
     }

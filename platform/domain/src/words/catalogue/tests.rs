@@ -20,6 +20,7 @@ fn messages_are_translated_with_their_values() {
         ("a.yaml:2:3 queues[0]: missing field `name`", "a.yaml:2:3 queues[0]：缺少字段 `name`"),
         ("is required\nunknown operation", "此项必填\n未知操作"),
         (error_code::NOT_FOUND.en, error_code::NOT_FOUND.zh),
+        (policy::Rule::CallerIdOwned.en(), policy::Rule::CallerIdOwned.zh()),
     ] {
         assert_eq!(zh(english), chinese);
         assert_eq!(translate(english, Lang::En), english);
