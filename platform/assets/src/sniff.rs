@@ -171,8 +171,8 @@ mod tests {
             (tagged(&[0xFF, 0xF1, 0x50]), Ok(AudioFormat::Aac)),
             (vec![0xFF, 0xFD, 0x90, 0], Err("MPEG Layer II audio")),
             (b"\0\0\0\x20ftypM4A ".to_vec(), Ok(AudioFormat::Aac)),
-            (b"<!DOCTYPE html>".to_vec(), Err("a text")),
-            ("喂".repeat(200).into_bytes(), Err("a text")),
+            (b"<!DOCTYPE html>".to_vec(), Err("a text file")),
+            ("喂".repeat(200).into_bytes(), Err("a text file")),
             (vec![7; 300], Err("in an unknown format")),
         ];
         for (bytes, expected) in cases {

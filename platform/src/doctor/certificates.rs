@@ -131,7 +131,7 @@ mod tests {
         let day = |text: &str| -> NaiveDateTime { format!("{text}T00:00:00").parse().unwrap() };
         let validity = Validity { from: day("2026-01-01"), until: day("2026-12-31") };
         for (today, whose, verdict, words) in [
-            ("2026-11-30", Whose::Ours, Verdict::Ok, "holds until 2026-12-31"),
+            ("2026-11-30", Whose::Ours, Verdict::Ok, "valid until 2026-12-31"),
             ("2026-12-02", Whose::Ours, Verdict::Warn, "in 29 days, on 2026-12-31"),
             ("2026-12-31", Whose::Theirs, Verdict::Warn, "in 0 days"),
             ("2027-01-01", Whose::Theirs, Verdict::Fail, "expired on 2026-12-31"),

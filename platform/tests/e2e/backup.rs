@@ -194,6 +194,6 @@ async fn a_schema_that_is_behind_is_left_to_the_operator_who_wants_it() {
     assert!(applied.text().contains("applied m20261124_000001_foundation"), "{applied:?}");
     let plan = must(run(&["migrate", "--config", config, "--plan"]).await);
     assert!(plan.text().contains(" 0 pending"), "{plan:?}");
-    assert!(plan.text().contains("tables: 0 changes pending"), "{plan:?}");
+    assert!(plan.text().contains("tables: 0 migrations pending"), "{plan:?}");
     world.node.restart().await;
 }

@@ -302,7 +302,7 @@ async fn each_fault_is_named_with_what_to_do() {
             nothing,
             "trunk carrier-a",
             "answers 503",
-            "ask it",
+            "contact the carrier",
         ),
         (
             "a closed receiver",

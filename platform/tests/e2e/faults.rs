@@ -285,7 +285,7 @@ async fn a_second_process_with_the_same_node_number_refuses_to_start() {
 
     let (status, said) = refused_start(&second).await;
     assert!(!status.success(), "{said}");
-    assert!(said.contains("node 10000 is taken"), "{said}");
+    assert!(said.contains("node 10000 is in use"), "{said}");
     assert!(said.contains("another `node`"), "it says what to do: {said}");
 
     world.node.wait_until_healthy().await;

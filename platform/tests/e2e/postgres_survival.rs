@@ -312,7 +312,7 @@ async fn two_nodes_on_one_database_share_the_work() {
     std::fs::write(&config, settings.to_string()).unwrap();
     std::fs::write(folder.path().join("tenant.yaml"), tenant.to_string()).unwrap();
     let (status, said) = crate::support::refused_start::refused_start(&config).await;
-    assert!(!status.success() && said.contains("node 10001 is taken"), "{said}");
+    assert!(!status.success() && said.contains("node 10001 is in use"), "{said}");
     assert!(world.node.terminate().await.success());
     assert!(other.terminate().await.success());
 }

@@ -85,7 +85,7 @@ async fn work_that_processes_die_of_is_held_until_an_operator_says_so() {
         die(&world, "").await;
     }
     let letter = letters(&world).await.remove(0);
-    assert!(is_held(&letter) && letter.error.contains("node 10000 ended"), "{letter:?}");
+    assert!(is_held(&letter) && letter.error.contains("node 10000 stopped"), "{letter:?}");
     let begun = attempt(&world.app, work(""), async { Ok(()) }).await;
     assert!(matches!(begun, Err(Unfinished::Held)), "{begun:?}");
 

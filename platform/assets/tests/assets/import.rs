@@ -216,7 +216,7 @@ const GOLDEN: [&str; 4] = [
 fn what_is_not_taken_is_named() {
     let cases: [(&str, &[u8], &str); 4] = [
         ("Opus", include_bytes!("../fixtures/speech.opus"), "Opus in Ogg"),
-        ("a page", b"<html><body>404</body></html>", "a text"),
+        ("a page", b"<html><body>404</body></html>", "a text file"),
         ("an image", b"\x89PNG\r\n\x1a\n", "an image"),
         ("noise", &[0x5A, 0x91, 0x07, 0x00, 0xC3, 0x11, 0x02, 0xEE], "in an unknown format"),
     ];

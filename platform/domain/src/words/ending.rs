@@ -115,7 +115,7 @@ mod tests {
         for (ended, zh, en) in [
             (
                 Termination::rejected(486).with_q850(17),
-                "对端拒绝：486 忙（Q.850 17）",
+                "对端拒绝：486 占线（Q.850 17）",
                 "rejected by the network or the callee: 486 busy (Q.850 17)",
             ),
             (

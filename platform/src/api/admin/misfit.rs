@@ -121,7 +121,7 @@ mod tests {
             (json!([]), Some(("", "an object"))),
             (json!({}), Some(("front", "a value"))),
             (json!({ "front": { "colour": null } }), Some(("front.colour", "a value"))),
-            (json!({ "front": red, "name": 1 }), Some(("name", "a text"))),
+            (json!({ "front": red, "name": 1 }), Some(("name", "a string"))),
             (json!({ "front": red, "others": red }), Some(("others", "a list"))),
             (
                 json!({ "front": red, "others": [red, { "colour": "blue" }] }),

@@ -86,7 +86,7 @@ async fn whoever_is_invited_gets_the_link_by_mail() {
     for part in [login.as_str(), "MAIL FROM:<voice@example.com>", "RCPT TO:<li@example.com>"] {
         assert!(letter.head.contains(part), "{part} in {}", letter.head);
     }
-    assert!(letter.text.starts_with("admin@example.com invites you"), "{}", letter.text);
+    assert!(letter.text.starts_with("admin@example.com has invited you"), "{}", letter.text);
     assert!(letter.text.contains("(Asia/Shanghai)"), "{}", letter.text);
     let got = accept(&world, &letter.text, "correct horse").await;
     assert_eq!(got.status, StatusCode::CREATED, "{}", got.text);

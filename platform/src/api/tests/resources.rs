@@ -138,7 +138,7 @@ async fn what_is_wrong_is_told_with_its_field_and_in_a_file_with_its_place() {
         (queue, json!({ "name": "q", "ring_s": 1 }), 400, "ring_s", "from 5 to 120"),
         (queue, json!({ "name": "q", "ring": 1 }), 400, "", "unknown field `ring`"),
         (queue, json!({ "name": "other" }), 400, "", "found the queue \"other\""),
-        (queue, json!({ "name": "q", "schedule": "no" }), 422, "", "no schedule \"no\""),
+        (queue, json!({ "name": "q", "schedule": "no" }), 422, "", "schedule \"no\" not found"),
         (
             queue,
             json!({ "name": "q", "when_late": { "number": "13800100001" } }),

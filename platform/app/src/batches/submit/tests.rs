@@ -114,7 +114,7 @@ async fn numbers_in_a_list_are_told_how_they_belong() {
         json!({ "appid": APPID, "to": listed, "contents": [{ "type": "digits", "content": "1" }] });
     let refusal = send(&world, &body, None).await.unwrap_err();
     assert_eq!((refusal.code.name, refusal.field.as_deref()), ("bad_parameter", Some("to")));
-    assert!(refusal.detail.contains("commas"), "{}", refusal.detail);
+    assert!(refusal.detail.contains("comma-separated"), "{}", refusal.detail);
 }
 
 #[tokio::test]

@@ -304,7 +304,7 @@ mod tests {
             ("media", "/key", json!("11111111111111111111111111111111/x"), "key: "),
             ("media", "/doc/sha256", json!("00"), "doc.sha256: expected 64"),
             ("media", "/blob", json!("AAAA"), "blob: the content does not match"),
-            ("trunk", "/doc/register", json!(true), "register: registering needs"),
+            ("trunk", "/doc/register", json!(true), "register: registration requires"),
             ("trunk", "/account", json!("a"), "account: "),
         ];
         for (kind, field, value, said) in cases {

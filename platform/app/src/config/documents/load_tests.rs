@@ -180,7 +180,7 @@ fn what_is_wrong_with_a_trunk_or_a_route_is_told() {
         );
     }
     let routes = [
-        ("{ prefix: 1, trunks: [t] }", "routes[0].prefix", "different kinds"),
+        ("{ prefix: 1, trunks: [t] }", "routes[0].prefix", "several kinds"),
         ("{ prefix: \"139\", trunks: [] }", "routes[0].trunks", "at least one trunk"),
         ("{ prefix: \"139\", trunks: [t, t] }", "routes[0].trunks", "twice"),
         (
