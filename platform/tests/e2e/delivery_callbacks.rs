@@ -56,8 +56,8 @@ fn troubles() -> Vec<Trouble> {
     vec![
         trouble("down", Does::GoDown, 2, None, "no connection"),
         trouble("reset", answer(Answer::Reset), 2, None, "connection"),
-        trouble("500", answer(Answer::Status(500)), 1, Some(500), "answered 500"),
-        trouble("404", answer(Answer::Status(404)), 1, Some(404), "answered 404"),
+        trouble("500", answer(Answer::Status(500)), 1, Some(500), "returned 500"),
+        trouble("404", answer(Answer::Status(404)), 1, Some(404), "returned 404"),
         trouble("hanging", answer(Answer::Hang), 1, None, "no response within 1000 ms"),
         trouble(
             "too slow",
@@ -76,7 +76,7 @@ fn troubles() -> Vec<Trouble> {
         trouble("redirecting", Does::RedirectToTrap, 1, Some(302), "redirects are not followed"),
         Trouble {
             not_before: Duration::from_secs(8),
-            ..trouble("busy", answer(Answer::RetryAfter(503, 8)), 1, Some(503), "answered 503")
+            ..trouble("busy", answer(Answer::RetryAfter(503, 8)), 1, Some(503), "returned 503")
         },
     ]
 }

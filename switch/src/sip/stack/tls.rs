@@ -237,9 +237,7 @@ impl Failure {
             }
             CertificateError::BadSignature => ("authority", "has an invalid signature".to_owned()),
             CertificateError::Other(OtherError(other)) => match fingerprint(other.as_ref()) {
-                Some(found) => {
-                    ("fingerprint", format!("does not match the pinned fingerprint: found {found}"))
-                }
+                Some(found) => ("fingerprint", format!("has another fingerprint: {found}")),
                 None => ("certificate", format!("cannot be accepted: {other}")),
             },
             other => ("certificate", format!("cannot be accepted: {other}")),
@@ -328,7 +326,7 @@ mod tests {
             (CertificateError::UnknownIssuer, "is signed by an untrusted authority".to_owned()),
             (
                 CertificateError::Other(OtherError(Arc::new(pinned))),
-                format!("does not match the pinned fingerprint: found {}", "0".repeat(64)),
+                format!("has another fingerprint: {}", "0".repeat(64)),
             ),
         ];
         for (flaw, expected) in rows {

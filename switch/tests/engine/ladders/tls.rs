@@ -118,7 +118,7 @@ async fn who_is_not_believed_is_told_of_with_what_was_expected() {
         (
             &good,
             TlsTrust::Pinned([7; 32]),
-            format!("the trunk's certificate does not match the pinned fingerprint: found {found}"),
+            format!("the trunk's certificate has another fingerprint: {found}"),
         ),
         (
             &good,
