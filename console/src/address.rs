@@ -53,7 +53,18 @@ pub fn begin() {
     let address = Address { path: RwSignal::default(), query: RwSignal::default() };
     let _ = ADDRESS.set(address);
     read();
-    window_event_listener(ev::popstate, |_| read());
+    window_event_listener(ev::popstate, move |_| {
+        if may_leave() {
+            return read();
+        }
+        // The browser has already moved: go back to the form's address.
+        go(&with_query(&address.path.get_untracked(), &query_now()));
+    });
+    window_event_listener(ev::beforeunload, |leaving| {
+        if has_unsaved() {
+            leaving.prevent_default();
+        }
+    });
     window_event_listener(ev::click, |click| {
         let plain = click.button() == 0
             && !(click.ctrl_key() || click.meta_key() || click.shift_key() || click.alt_key());
@@ -65,9 +76,22 @@ pub fn begin() {
         if let Some(link) = link.filter(|link| plain && !click.default_prevented() && is_ours(link))
         {
             click.prevent_default();
-            go(&format!("{}{}", unprefixed(&link.pathname()), link.search()));
+            if may_leave() {
+                go(&format!("{}{}", unprefixed(&link.pathname()), link.search()));
+            }
         }
     });
+}
+
+fn has_unsaved() -> bool {
+    document().query_selector(".unsaved").is_ok_and(|form| form.is_some())
+}
+
+/// Asks first if a form on the page has unsaved changes.
+pub fn may_leave() -> bool {
+    let question =
+        crate::lang::t("有未保存的更改，确定离开吗？", "You have unsaved changes. Leave anyway?");
+    !has_unsaved() || window().confirm_with_message(question).unwrap_or(true)
 }
 
 /// Whether a link leads to a page of the console, and not to a file, the documents or elsewhere.

@@ -100,8 +100,10 @@ fn elsewhere() -> AnyView {
     let name = session::acting_name();
     let list = if session::is_operator() { "/accounts" } else { "/sub-accounts" };
     let leave = move |_| {
-        session::leave();
-        address::go(list);
+        if address::may_leave() {
+            session::leave();
+            address::go(list);
+        }
     };
     view! {
         <p class="elsewhere" role="status">
@@ -133,8 +135,10 @@ fn corner(drawn: RwSignal<u32>) -> AnyView {
         Theme::Dark => (icon("moon"), t("外观：深色", "Theme: dark")),
     };
     let language = move |_| {
-        lang::switch();
-        drawn.update(|times| *times += 1);
+        if address::may_leave() {
+            lang::switch();
+            drawn.update(|times| *times += 1);
+        }
     };
     let out = (session::who() != Who::Nobody).then(|| {
         view! { <button type="button" class="quiet" on:click=|_| session::sign_out()>{icon("out")}{t("退出", "Sign out")}</button> }
@@ -169,6 +173,9 @@ fn search() -> AnyView {
         event.prevent_default();
         let wanted = field.get_untracked().map(|field| field.value()).unwrap_or_default();
         let wanted = wanted.trim();
+        if !address::may_leave() {
+            return;
+        }
         if ["CV", "CA", "RQ"].iter().any(|kind| wanted.starts_with(kind)) {
             address::go(&format!("/conversations/{}", address::part(wanted)));
         } else if !wanted.is_empty() {

@@ -38,6 +38,16 @@ fn format_in(zone: Option<&str>) -> Result<Function, JsValue> {
     Reflect::get(&format, &"format".into())?.dyn_into()
 }
 
+/// The time zones that the browser knows.
+pub fn zones() -> Vec<String> {
+    let known = || {
+        let intl = Reflect::get(&js_sys::global(), &"Intl".into())?;
+        let list: Function = Reflect::get(&intl, &"supportedValuesOf".into())?.dyn_into()?;
+        list.call1(&intl, &"timeZone".into())?.dyn_into::<Array>()
+    };
+    known().unwrap_or_default().iter().filter_map(|zone| zone.as_string()).collect()
+}
+
 /// `2026-11-24 14:00:06`.
 pub fn full(ms: f64) -> String {
     if FORMAT.with_borrow(Option::is_none) {

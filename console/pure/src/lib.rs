@@ -3,8 +3,10 @@
 mod difference;
 pub mod flow;
 pub mod layout;
+pub mod lists;
 mod marked;
 mod named;
+mod national;
 mod order;
 mod place;
 mod rows;
@@ -16,6 +18,7 @@ mod wave;
 pub use difference::{Line, difference};
 pub use marked::{Piece, marked};
 pub use named::named;
+pub use national::national;
 pub use order::in_order;
 pub use place::{enter, field_at, put, rename, take_out, tidy};
 pub use rows::{duplicate_rows, push_row, renamed_row, row_name, rows};

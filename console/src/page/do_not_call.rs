@@ -9,8 +9,8 @@ use crate::api::operations::{
 use crate::api::types::{DoNotCall, DoNotCallPage, NewDoNotCall, UploadedDoNotCall};
 use crate::lang::t;
 use crate::part::{
-    Column, Load, Values, Work, button, column, column_with, cursor, dialog, empty, file, filters,
-    form, head, icon, listing, load, nothing, text, toast,
+    Column, Load, Values, Work, button, column, column_with, cursor, dialog, empty, filters, form,
+    head, icon, listing, load, nothing, text, toast,
 };
 use crate::{session, time};
 
@@ -22,10 +22,10 @@ pub fn page() -> AnyView {
     let (adding, uploading) = (RwSignal::new(false), RwSignal::new(false));
     let actions = may.then(|| {
         view! {
-            <button type="button" on:click=move |_| uploading.set(true)>{icon("export")}{t("上传文件", "Upload a file")}</button>
+            <button type="button" on:click=move |_| uploading.set(true)>{icon("export")}{t("导入号码", "Import numbers")}</button>
             <button type="button" class="main" on:click=move |_| adding.set(true)>{icon("plus")}{t("添加号码", "Add a number")}</button>
             {dialog(adding, t("添加号码", "Add a number"), move || add(adding, found))}
-            {dialog(uploading, t("上传号码", "Upload numbers"), move || upload(found))}
+            {dialog(uploading, t("导入号码", "Import numbers"), move || upload(found))}
         }
     });
     let none = || {
@@ -84,20 +84,12 @@ fn upload(found: Load<DoNotCallPage>) -> AnyView {
         Some(done) => told(&done),
         None => {
             let import = Import::new();
-            let field = file("file", t("号码文件", "File"))
-                .hint(t(
-                    "支持 CSV、文本和 Excel（.xlsx），最大 16 MiB。自动识别号码列。",
-                    "CSV, text or Excel (.xlsx), up to 16 MiB. Number columns are detected automatically.",
-                ))
-                .required()
-                .view(Some(work));
             let fields = view! {
-                {import.view(field, t("备注", "Note"), preview_do_not_call)}
+                {import.view(work, t("号码表", "Number list"), vec![t("备注", "note").to_owned()], t("备注", "Note"), preview_do_not_call)}
                 {move || work.is_busy().then(|| import.progress(|| None))}
             };
-            form(work, fields.into_any(), t("上传", "Upload"), move |values: Values| {
-                let Some(chosen) = values.file("file") else { return };
-                let request = upload_do_not_call().body(&chosen.into(), "text/csv");
+            form(work, fields.into_any(), t("上传", "Upload"), move |_| {
+                let Some(request) = import.attach(upload_do_not_call()) else { return };
                 work.run(request.send(), move |uploaded| {
                     toast(t("已上传", "Uploaded"));
                     done.set(Some(uploaded));

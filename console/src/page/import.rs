@@ -1,44 +1,111 @@
-//! Importing a list of numbers: the size check, the preview and the progress bar.
+//! Importing a list of numbers: a file or pasted text, the template, the preview and the progress bar.
+
+use std::time::Duration;
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast as _;
+use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::HtmlInputElement;
+use yunling_console_pure::lists;
 
 use crate::api::Request;
 use crate::api::types::{ListPreview, PreviewColumn, PreviewRow, RejectedLine};
 use crate::lang::t;
-use crate::part::{Tone, badge, column, column_with, facts, load, nothing, table};
+use crate::part::{
+    Tone, Work, badge, column, column_with, facts, file, icon, load, nothing, save, table,
+};
 
 /// The server's limit for a list.
 const MAX_BYTES: f64 = 16.0 * 1024.0 * 1024.0;
 
-/// The file of an upload form.
+/// How long typing must pause before pasted text is previewed.
+const DEBOUNCE: Duration = Duration::from_millis(400);
+
+/// The list of an upload form.
 #[derive(Clone, Copy)]
 pub struct Import {
     /// The file field, once a file is chosen.
     input: RwSignal<Option<HtmlInputElement>, LocalStorage>,
-    /// How many numbers the preview found.
-    numbers: RwSignal<Option<u64>>,
+    pasted: RwSignal<String>,
+    /// The preview of the current list, once it has loaded.
+    found: RwSignal<Option<ListPreview>>,
 }
 
 impl Import {
     pub fn new() -> Self {
-        Self { input: RwSignal::new_local(None), numbers: RwSignal::new(None) }
+        let (pasted, found) = (RwSignal::default(), RwSignal::default());
+        Self { input: RwSignal::new_local(None), pasted, found }
     }
 
-    /// A file field with the preview of its file. `texts` heads the column beside the numbers.
+    /// The list's field and preview. `columns` are those of the template besides the number, and
+    /// `texts` heads the preview's column beside the numbers.
     pub fn view(
         self,
-        field: AnyView,
+        work: Work,
+        label: &'static str,
+        columns: Vec<String>,
         texts: &'static str,
         ask: impl Fn() -> Request<ListPreview> + Send + Sync + 'static,
     ) -> AnyView {
+        let pastes = RwSignal::new(false);
+        let ways =
+            [(false, t("选择文件", "Choose a file")), (true, t("粘贴号码", "Paste numbers"))];
+        let ways = ways.map(|(way, word)| {
+            let choose = move |_| {
+                if pastes.get_untracked() != way {
+                    self.clear();
+                    pastes.set(way);
+                }
+            };
+            view! { <button type="button" class="quiet" aria-pressed=move || (pastes.get() == way).to_string() on:click=choose>{word}</button> }
+        });
+        let columns = [vec![t("号码", "number").to_owned()], columns].concat();
+        let template = move |_| {
+            let name = t("号码表模板.csv", "contact-list-template.csv");
+            save(name, lists::template(&columns).as_bytes(), "text/csv");
+        };
+        let field = move || {
+            if pastes.get() { self.text_field(label) } else { self.file_field(work, label) }
+        };
+        let settled = RwSignal::new(String::new());
+        Effect::new(move |_| {
+            let now = self.pasted.get();
+            let delay = if now.is_empty() { Duration::ZERO } else { DEBOUNCE };
+            if let Ok(timer) = set_timeout_with_handle(move || settled.set(now), delay) {
+                on_cleanup(move || timer.clear());
+            }
+        });
+        let preview = move || {
+            let file = self.input.get().as_ref().and_then(file_of);
+            if file.as_ref().is_some_and(|file| file.size() > MAX_BYTES) {
+                return view! { <small class="wrong" role="alert">{too_large()}</small> }
+                    .into_any();
+            }
+            let text = settled.get();
+            let Some(body) = body(file, &text) else { return nothing() };
+            let request = ask().body(&body, "text/csv");
+            let found = load(move || request.clone());
+            Effect::new(move |_| {
+                self.found.set(found.get().filter(|_| *self.pasted.read() == text))
+            });
+            found.show(move |found| draw(&found, texts))
+        };
+        view! {
+            <div class="sources">
+                {ways.collect_view()}
+                <button type="button" class="quiet" on:click=template>{icon("export")}{t("下载模板", "Download template")}</button>
+            </div>
+            {field}{preview}
+        }
+        .into_any()
+    }
+
+    fn file_field(self, work: Work, label: &'static str) -> AnyView {
         let choose = move |event: web_sys::Event| {
             let Some(input) = input_of(&event) else { return };
             let is_large = file_of(&input).is_some_and(|file| file.size() > MAX_BYTES);
             // The browser does not submit an invalid form.
             input.set_custom_validity(if is_large { too_large() } else { "" });
-            self.numbers.set(None);
+            self.found.set(None);
             self.input.set(Some(input));
         };
         // Choosing the same file again, after correcting it, fires no change otherwise.
@@ -47,22 +114,44 @@ impl Import {
                 self.clear();
             }
         };
-        let preview = move || {
-            let Some(file) = self.input.get().as_ref().and_then(file_of) else { return nothing() };
-            if file.size() > MAX_BYTES {
-                return view! { <small class="wrong" role="alert">{too_large()}</small> }
-                    .into_any();
-            }
-            let request = ask().body(&file.into(), "text/csv");
-            let found = load(move || request.clone());
-            Effect::new(move |_| self.numbers.set(found.get().map(|found| found.numbers)));
-            found.show(move |found| draw(&found, texts))
-        };
-        view! { <div on:change=choose on:click=reopen>{field}</div>{preview} }.into_any()
+        let hint = t(
+            "支持 CSV、文本和 Excel（.xlsx），最大 16 MiB。",
+            "CSV, text or Excel (.xlsx), up to 16 MiB.",
+        );
+        let field = file("file", label).hint(hint).required().view(Some(work));
+        view! { <div on:change=choose on:click=reopen>{field}</div> }.into_any()
+    }
+
+    fn text_field(self, label: &'static str) -> AnyView {
+        let hint = t(
+            "每行一个号码或用逗号分隔，也可以从 Excel 连同表头一起复制。",
+            "One number per line or separated by commas. You can also paste cells from Excel, with their header.",
+        );
+        view! {
+            <div class="field">
+                <label for="pasted">{label}</label>
+                <textarea id="pasted" rows="6" required spellcheck="false" prop:value=move || self.pasted.get()
+                    on:input=move |event| self.pasted.set(event_target_value(&event))></textarea>
+                <small>{hint}</small>
+            </div>
+        }
+        .into_any()
+    }
+
+    /// A request with the list as its body, if there is a list.
+    pub fn attach<T>(self, request: Request<T>) -> Option<Request<T>> {
+        let file = self.input.get_untracked().as_ref().and_then(file_of);
+        Some(request.body(&body(file, &self.pasted.get_untracked())?, "text/csv"))
+    }
+
+    /// The preview of the current list, untracked.
+    pub fn found(self) -> Option<ListPreview> {
+        self.found.get_untracked()
     }
 
     /// Empties the field and removes the preview.
     pub fn clear(self) {
+        let _ = (self.pasted.try_set(String::new()), self.found.try_set(None));
         if let Some(Some(input)) = self.input.try_update(Option::take) {
             input.set_value("");
             input.set_custom_validity("");
@@ -73,7 +162,7 @@ impl Import {
     pub fn progress(self, stored: impl Fn() -> Option<u32> + Send + Sync + 'static) -> AnyView {
         let label = t("正在导入", "Importing");
         let bar = move || {
-            let all = self.numbers.get();
+            let all = self.found.get().map(|found| found.numbers);
             let done = all.and(stored());
             let count = match (done, all) {
                 (Some(done), Some(all)) => format!(" {done} / {all}"),
@@ -84,6 +173,10 @@ impl Import {
         };
         view! { <div class="progress">{bar}</div> }.into_any()
     }
+}
+
+fn body(file: Option<web_sys::File>, pasted: &str) -> Option<JsValue> {
+    file.map(JsValue::from).or_else(|| (!pasted.is_empty()).then(|| lists::pasted(pasted).into()))
 }
 
 fn too_large() -> &'static str {

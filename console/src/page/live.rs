@@ -1,20 +1,23 @@
 //! Conversations that are under way.
 
 use leptos::prelude::*;
+use yunling_console_pure::national;
 
-use super::conversation::state;
+use super::conversation::{HangUp, state};
 use super::try_it::way;
 use crate::api::operations::list_live_conversations;
 use crate::api::types::LiveConversation;
 use crate::lang::t;
-use crate::part::{column, empty, head, load, nothing, table};
+use crate::part::{column, column_with, empty, head, load, nothing, table};
 use crate::{time, words};
 
 pub fn page() -> AnyView {
     let live = load(|| list_live_conversations().with("limit", "200")).every(2);
+    let hang_up = HangUp::new();
     view! {
         {head(t("实时通话", "Live calls"), t("正在进行的通话，自动刷新。", "Calls in progress, refreshed automatically."), nothing())}
-        {live.show(|live| {
+        {hang_up.dialog()}
+        {live.show(move |live| {
             if live.conversations.is_empty() {
                 return empty(
                     t("当前没有通话", "No calls in progress"),
@@ -22,23 +25,26 @@ pub fn page() -> AnyView {
                     way(t("发起测试呼叫", "Make a test call")),
                 );
             }
-            table(&live.conversations, &columns(), Some(|live| format!("/conversations/{}", live.conversation_id)))
+            table(&live.conversations, &columns(hang_up), Some(|live| format!("/conversations/{}", live.conversation_id)))
         })}
     }
     .into_any()
 }
 
-fn columns() -> Vec<crate::part::Column<LiveConversation>> {
+fn columns(hang_up: HangUp) -> Vec<crate::part::Column<LiveConversation>> {
     vec![
         column(t("状态", "Status"), "", |live| state(&live.state, None)),
         column(t("类型", "Type"), "", |live| words::kind(&live.kind).into_any()),
         column(t("主叫", "Caller"), "num", |live| {
-            live.from.clone().unwrap_or_else(|| "—".to_owned()).into_any()
+            national(live.from.as_deref().unwrap_or("—")).into_any()
         }),
-        column(t("被叫", "Callee"), "num", |live| live.to.clone().into_any()),
+        column(t("被叫", "Callee"), "num", |live| national(&live.to).into_any()),
         column(t("时长", "Duration"), "num", |live| time::since(&live.started_at)),
         column(t("节点", "Node"), "mono", |live| {
             live.node.clone().unwrap_or_default().into_any()
+        }),
+        column_with("", "", move |live: &LiveConversation| {
+            hang_up.button(&live.conversation_id, &live.to)
         }),
     ]
 }

@@ -43,7 +43,7 @@ fn password(email: String, places: Load<SessionList>) -> AnyView {
         // For the browser's own store of passwords.
         <input type="email" hidden autocomplete="username" prop:value=email/>
         {secret("current", t("当前密码", "Current password")).required().view(Some(work))}
-        {secret("new", t("新密码", "New password")).hint(t("至少 8 个字符。", "At least 8 characters.")).required().fill("new-password").view(Some(work))}
+        {secret("new", t("新密码", "New password")).hint(t("至少 8 个字符，不能是连续、重复的字符或常见密码。", "At least 8 characters. Not a sequence, a repetition or a common password.")).required().fill("new-password").view(Some(work))}
     };
     form(work, fields.into_any(), t("修改密码", "Change password"), move |values: Values| {
         let password = NewPassword { current: values.exact("current"), new: values.exact("new") };

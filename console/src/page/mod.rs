@@ -23,6 +23,7 @@ mod overview;
 mod recordings;
 mod reports;
 mod resources;
+mod setup;
 mod sign_in;
 mod system;
 mod trunks;
@@ -80,6 +81,7 @@ fn entries() -> Vec<(&'static str, Vec<Entry>)> {
         (
             t("平台", "Platform"),
             vec![
+                entry("/setup", "check", t("初始设置", "Setup"), OPERATOR),
                 entry("/accounts", "account", t("账号管理", "Accounts"), OPERATOR),
                 entry("/defaults", "settings", t("默认限额", "Default limits"), OPERATOR),
                 entry("/trunks", "trunk", t("线路", "Trunks"), OPERATOR),
@@ -170,6 +172,7 @@ fn page(path: &str) -> AnyView {
         ["campaigns", "~new"] => campaigns::new(),
         ["campaigns", id] => campaigns::one(&plain(id)),
         ["batches"] => batches::page(),
+        ["batches", "~new"] => batches::new(),
         ["batches", id] => batches::one(&plain(id)),
         ["do-not-call"] => do_not_call::page(),
         ["media"] => media::page(),
@@ -189,6 +192,7 @@ fn page(path: &str) -> AnyView {
         ["audit"] => audit::page(),
         ["trunks"] => trunks::page(),
         ["trunks", name] => trunks::one(&plain(name)),
+        ["setup"] => setup::page(),
         ["jobs"] => jobs::page(),
         ["system"] => system::page(),
         ["platform-audit"] => audit::whole(),
@@ -233,6 +237,7 @@ pub fn open(path: &str) -> AnyView {
         None => page(path),
         Some(Hindrance::Role) if first.is_empty() => instead(beginning()),
         Some(Hindrance::Role) => missing::not_for_role(),
+        Some(Hindrance::Account) if first.is_empty() => setup::home(),
         Some(Hindrance::Account) => missing::no_account(),
     }
 }

@@ -58,7 +58,9 @@ fn figures(live: &LiveLoad, today: &CallDay, callbacks: &CallbackHealth) -> AnyV
         let about = format!("{} / {most}", live.calls);
         view! { <meter min="0" max="1" high="0.9" optimum="0" value=share aria-label=about></meter> }
     });
-    let limit = live.max_calls.map(|most| format!("{}{most}", t("上限 ", "Limit: ")));
+    // A click-to-call is one call on two lines.
+    let limit = live.max_calls.map(|most| format!(" / {most}")).unwrap_or_default();
+    let limit = format!("{}{}{limit}", t("占用并发 ", "Lines in use: "), live.calls);
     let queued = (live.queued > 0).then(|| format!("{}{}", live.queued, t(" 个排队中", " queued")));
     let rate =
         today.answer_rate.map_or_else(|| "—".to_owned(), |rate| format!("{:.1} %", rate * 100.0));
@@ -81,7 +83,7 @@ fn figures(live: &LiveLoad, today: &CallDay, callbacks: &CallbackHealth) -> AnyV
     });
     view! {
         <div class="figures">
-            {figure(Some("/live"), t("正在通话", "Live calls"), live.calls.to_string(), view! { {load}{limit}" "{queued} }.into_any())}
+            {figure(Some("/live"), t("正在通话", "Live calls"), live.conversations.to_string(), view! { {load}{limit}" "{queued} }.into_any())}
             {figure(Some("/calls"), t("今日接通率", "Answer rate today"), rate, view! { {answered}{t(" 已接听", " answered")} }.into_any())}
             {figure(Some("/calls?result=0"), t("今日通话时长", "Talk time today"), talked, mean.into_any())}
             {pending}
@@ -159,7 +161,9 @@ fn failures(lately: Vec<FailedConversation>) -> AnyView {
     }
     let columns = vec![
         column(t("时间", "Time"), "num", |failed: &FailedConversation| time::when(&failed.at)),
-        column(t("被叫", "Callee"), "num", |failed| failed.to.clone().into_any()),
+        column(t("被叫", "Callee"), "num", |failed| {
+            yunling_console_pure::national(&failed.to).into_any()
+        }),
         column(t("类型", "Type"), "", |failed| words::kind(&failed.kind).into_any()),
         column(t("原因", "Reason"), "wide", |failed| said(&failed.reason).into_any()),
     ];

@@ -109,7 +109,7 @@ fn invitation(invitations: Load<InvitationList>) -> AnyView {
             let fields = view! {
                 {text("email", t("邮箱", "Email")).required().view(Some(work))}
                 {text("name", t("姓名", "Name")).view(Some(work))}
-                {choice("role", t("角色", "Role"), &roles()).value("admin").hint(t(zh, en)).required().view(Some(work))}
+                {choice("role", t("角色", "Role"), &roles()).value("analyst").hint(t(zh, en)).required().view(Some(work))}
             };
             form(work, fields.into_any(), t("邀请", "Invite"), move |values: Values| {
                 let Some(role) = role_named(&values.text("role")) else { return };

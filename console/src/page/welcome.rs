@@ -41,7 +41,7 @@ pub fn welcome() -> AnyView {
         let fields = view! {
             {text("email", t("邮箱", "Email")).value(&link.email).fixed().fill("username").view(None)}
             {is_new.then(|| text("name", t("姓名", "Name")).fill("name").view(Some(work)))}
-            {secret("password", t("密码", "Password")).hint(t("至少 8 个字符。", "At least 8 characters.")).required().fill("new-password").view(Some(work))}
+            {secret("password", t("密码", "Password")).hint(t("至少 8 个字符，不能是连续、重复的字符或常见密码。", "At least 8 characters. Not a sequence, a repetition or a common password.")).required().fill("new-password").view(Some(work))}
             {code}
         };
         let token = token.clone();

@@ -18,6 +18,7 @@ mod split;
 mod table;
 mod tabs;
 mod toast;
+mod unsaved;
 mod work;
 
 pub use badge::{Tone, badge};
@@ -37,6 +38,7 @@ pub use split::{Slice, split};
 pub use table::{Column, column, column_with, facts, table};
 pub use tabs::tabs;
 pub use toast::{shown, toast};
+pub use unsaved::unsaved;
 pub use work::{Values, Work, button, download, form, object_url, save};
 
 use leptos::prelude::*;

@@ -18,7 +18,11 @@ pub fn tabs(
     });
     let heads = tabs.into_iter().map(|(key, word)| {
         let is_chosen = move || (*chosen.read() == key).to_string();
-        let choose = move |_| address::ask(&[(PARAMETER, if key == first { "" } else { key })]);
+        let choose = move |_| {
+            if *chosen.read_untracked() != key && address::may_leave() {
+                address::ask(&[(PARAMETER, if key == first { "" } else { key })]);
+            }
+        };
         view! { <button type="button" role="tab" aria-selected=is_chosen on:click=choose>{word}</button> }.into_any()
     });
     view! {

@@ -15,11 +15,12 @@ use crate::part::{listen, load};
 const TYPE_A_NAME: &str = "{";
 
 /// In a prompt item whose `type` is not `voice`, this is a text field.
-pub(super) fn picker(sheet: Sheet, at: &str, required: bool) -> AnyView {
+pub(super) fn picker(sheet: Sheet, at: &str, required: bool, default: &'static str) -> AnyView {
     let text_at = move |at: String| {
         Memo::new(move |_| Some(sheet.document.read().pointer(&at)?.as_str()?.to_owned()))
     };
-    let application = text_at("/application".to_owned());
+    let (application, appid) = (text_at("/application".to_owned()), text_at("/appid".to_owned()));
+    let application = Memo::new(move |_| application.get().or(appid.get()));
     let kind = at.strip_suffix("/content").map(|item| text_at(format!("{item}/type")));
     let name = text_at(at.to_owned());
     let is_typed = RwSignal::new(name.get_untracked().is_some_and(|name| name.contains('{')));
@@ -27,15 +28,18 @@ pub(super) fn picker(sheet: Sheet, at: &str, required: bool) -> AnyView {
     let value = move || json!(name.get_untracked());
     let typed = move |example| {
         let schema = json!({ "type": "string" });
-        line(sheet, &schema, &at.get_value(), &value(), How::Like(example), required)
+        line(sheet, &schema, &at.get_value(), &value(), How::Like(example), required, default)
     };
     let choose = move |chosen: String| match chosen.as_str() {
         TYPE_A_NAME => is_typed.set(true),
         _ => sheet.put(&at.get_value(), (!chosen.is_empty()).then(|| json!(chosen))),
     };
     (move || {
-        if kind.is_some_and(|kind| kind.read().as_deref() != Some("voice")) {
-            return typed("123");
+        match kind.map(|kind| kind.get().unwrap_or_default()).as_deref() {
+            None | Some("voice") => {}
+            Some("money") => return typed("12.50"),
+            Some("time") => return typed("2026-01-05 09:30:00"),
+            Some(_) => return typed("123"),
         }
         let Some(application) = application.get().filter(|_| !is_typed.get()) else {
             return typed("prompt1.wav");
@@ -46,7 +50,14 @@ pub(super) fn picker(sheet: Sheet, at: &str, required: bool) -> AnyView {
             let files = files.get().unwrap_or_default().media.into_iter();
             let other = (TYPE_A_NAME.to_owned(), t("输入文件名…", "Type a name…").to_owned());
             let options = files.map(|file| (file.name.clone(), file.name)).chain([other]);
-            select(pure::field_at(&at.get_value()), &value(), options.collect(), required, choose)
+            select(
+                pure::field_at(&at.get_value()),
+                &value(),
+                options.collect(),
+                required,
+                default,
+                choose,
+            )
         };
         let player = move || {
             let application = application.clone();

@@ -15,25 +15,26 @@ use crate::time;
 
 /// The control that fits a schema.
 pub(super) fn control(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
-    let Place { at, label, hint, how, required } = place;
+    let note = place.hint_or_default();
+    let Place { at, label, hint, how, required, default, .. } = place;
     let value = sheet.read(&at).unwrap_or_default();
     let kind = schema["type"].as_str().unwrap_or_default();
     let is_several = matches!(how, How::Days) || kind == "array";
     let inside = match how {
         How::Days => ticks(sheet, &at, &value, words::days()),
-        How::Of(collection) => reference(sheet, &at, collection, required),
-        How::Audio => super::audio::picker(sheet, &at, required),
+        How::Of(collection) => reference(sheet, &at, collection, required, default),
+        How::Audio => super::audio::picker(sheet, &at, required, default),
         How::Steps => {
             let steps = sheet.read("/steps").unwrap_or_default();
             let steps = steps.as_object().into_iter().flat_map(|steps| steps.keys());
             let steps = steps.map(|key| pure::row_name(key)).filter(|step| !step.is_empty());
             let steps = steps.map(|step| (step.to_owned(), step.to_owned())).collect();
-            choice(sheet, &at, &value, steps, required)
+            choice(sheet, &at, &value, steps, required, default)
         }
-        How::Among(values) => choice(sheet, &at, &value, named(values), required),
+        How::Among(values) => choice(sheet, &at, &value, named(values), required, default),
         _ if schema["enum"].is_array() => {
             let values = schema["enum"].as_array().into_iter().flatten();
-            choice(sheet, &at, &value, values.filter_map(word_of).collect(), required)
+            choice(sheet, &at, &value, values.filter_map(word_of).collect(), required, default)
         }
         _ if kind == "array" => {
             let description = sheet.description.get_value();
@@ -42,18 +43,44 @@ pub(super) fn control(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
             ticks(sheet, &at, &value, values.filter_map(word_of).collect())
         }
         _ if kind == "boolean" => {
-            let answers = vec![
-                ("true".into(), t("是", "Yes").into()),
-                ("false".into(), t("否", "No").into()),
-            ];
-            choice(sheet, &at, &value, answers, required)
+            let switch = switch(sheet, &at, &value, default == "true");
+            return framed(sheet, at, label, hint, true, switch);
         }
-        _ => line(sheet, schema, &at, &value, how, required),
+        _ => line(sheet, schema, &at, &value, how, required, default),
     };
     if is_several {
-        return view! { <div class="field" role="group" aria-label=label.clone()><span class="label">{label.clone()}</span>{inside}<small>{hint}</small></div> }.into_any();
+        return view! { <div class="field" role="group" data-field=pure::field_at(&at) aria-label=label.clone()><span class="label">{label.clone()}</span>{inside}<small>{note}</small></div> }.into_any();
     }
     framed(sheet, at, label, hint, required, inside)
+}
+
+/// "Default: …", or nothing if there is none.
+pub(super) fn default_text(default: &str) -> String {
+    if default.is_empty() {
+        return String::new();
+    }
+    format!("{}{}", t("默认：", "Default: "), words::value(default))
+}
+
+/// Switching back to the default leaves the field out of the document.
+fn switch(sheet: Sheet, at: &str, value: &Value, default: bool) -> AnyView {
+    let (here, is_on) = (at.to_owned(), value.as_bool().unwrap_or(default));
+    let toggle = move |event| {
+        let is_on = event_target_checked(&event);
+        sheet.put(&here, (is_on != default).then_some(json!(is_on)));
+    };
+    view! { <input type="checkbox" role="switch" name=pure::field_at(at) prop:checked=is_on on:change=toggle/> }
+        .into_any()
+}
+
+/// Values to pick from, in a field that also takes others.
+fn suggestions(how: How) -> Vec<String> {
+    match how {
+        // A time input cannot hold 24:00.
+        How::Time => (0..=48).map(|half| format!("{:02}:{:02}", half / 2, half % 2 * 30)).collect(),
+        How::Zone => time::zones(),
+        _ => Vec::new(),
+    }
 }
 
 /// A control with its label, its hint, and what is wrong with it.
@@ -82,11 +109,10 @@ pub(super) fn line(
     value: &Value,
     how: How,
     required: bool,
+    default: &str,
 ) -> AnyView {
     let is_secret = schema["oneOf"][1]["properties"]["set"].is_object();
     let is_number = matches!(schema["type"].as_str(), Some("integer" | "number"));
-    // A text, or something with parts: written as it stands in a file.
-    let is_mixed = schema["oneOf"].is_array() && !is_secret;
     let kind = match how {
         _ if is_secret => "password",
         _ if is_number => "number",
@@ -108,9 +134,7 @@ pub(super) fn line(
         let value = match how {
             _ if text.is_empty() => None,
             How::Moment => time::of_field(text).map(Value::String),
-            _ if is_number || (is_mixed && text.starts_with('{')) => {
-                Some(serde_json::from_str(text).unwrap_or_else(|_| json!(text)))
-            }
+            _ if is_number => Some(serde_json::from_str(text).unwrap_or_else(|_| json!(text))),
             _ => Some(json!(text)),
         };
         sheet.put(&here, value);
@@ -122,15 +146,26 @@ pub(super) fn line(
     let example = match how {
         How::Like(example) => example,
         How::Time => "09:00",
-        _ if is_secret => t("留空则不修改", "Leave empty to keep"),
+        How::Zone => "Asia/Shanghai",
+        _ if is_secret && !sheet.is_new => t("留空则不修改", "Leave empty to keep"),
         _ => "",
     };
+    let class =
+        if example.starts_with("http") || example.starts_with("sip:") { "long" } else { "" };
+    let example = if default.is_empty() { example.to_owned() } else { default_text(default) };
+    let suggested = suggestions(how);
+    let list = (!suggested.is_empty()).then(|| format!("values-{name}"));
+    let values = list.clone().map(|id| {
+        let options = suggested.into_iter().map(|value| view! { <option value=value></option> });
+        view! { <datalist id=id>{options.collect_view()}</datalist> }
+    });
     let pattern = matches!(how, How::Time).then_some("([01][0-9]|2[0-4]):[0-5][0-9]");
     let fill = if is_secret { "new-password" } else { "off" };
     view! {
-        <input type=kind name=name prop:value=shown required=required placeholder=example pattern=pattern
+        <input type=kind class=class list=list name=name prop:value=shown required=required placeholder=example pattern=pattern
             min=schema["minimum"].as_u64() max=schema["maximum"].as_u64() autocomplete=fill spellcheck="false"
             on:input=move |event| read(event_target_value(&event))/>
+        {values}
     }
     .into_any()
 }
@@ -141,17 +176,12 @@ fn choice(
     value: &Value,
     options: Vec<(String, String)>,
     required: bool,
+    default: &str,
 ) -> AnyView {
-    let (here, is_flag) = (at.to_owned(), options.iter().any(|(value, _)| value == "true"));
-    let choose = move |chosen: String| {
-        let value = match chosen.as_str() {
-            "" => None,
-            "true" | "false" if is_flag => Some(json!(chosen == "true")),
-            _ => Some(json!(chosen)),
-        };
-        sheet.put(&here, value);
-    };
-    select(pure::field_at(at), value, options, required, choose)
+    let here = at.to_owned();
+    let choose =
+        move |chosen: String| sheet.put(&here, (!chosen.is_empty()).then(|| json!(chosen)));
+    select(pure::field_at(at), value, options, required, default, choose)
 }
 
 pub(super) fn select(
@@ -159,6 +189,7 @@ pub(super) fn select(
     value: &Value,
     mut options: Vec<(String, String)>,
     required: bool,
+    default: &str,
     choose: impl Fn(String) + 'static,
 ) -> AnyView {
     let now = match value {
@@ -169,7 +200,13 @@ pub(super) fn select(
     if !now.is_empty() && options.iter().all(|(value, _)| *value != now) {
         options.push((now.clone(), now.clone()));
     }
-    let none = if required { t("请选择", "Select") } else { "—" };
+    // The empty option stands for the default, which is listed again only if it is set explicitly.
+    options.retain(|(value, _)| value != default || *value == now);
+    let none = match default {
+        "" if required => t("请选择", "Select").to_owned(),
+        "" => t("未设置", "Not set").to_owned(),
+        _ => format!("{}{}", words::value(default), t("（默认）", " (default)")),
+    };
     let options = options.into_iter().map(|(value, word)| {
         let is_it = value == now;
         view! { <option value=value prop:selected=is_it>{word}</option> }.into_any()
@@ -183,20 +220,33 @@ pub(super) fn select(
 }
 
 /// Names another resource: one chooses among those that there are. Who may not list them types.
-fn reference(sheet: Sheet, at: &str, collection: &'static str, required: bool) -> AnyView {
+fn reference(
+    sheet: Sheet,
+    at: &str,
+    collection: &'static str,
+    required: bool,
+    default: &'static str,
+) -> AnyView {
     let (at, others) = (at.to_owned(), sheet.others(collection));
     (move || {
         // What was chosen while the list was on its way stays chosen.
-        let value = sheet.read(&at).unwrap_or_default();
+        let mut value = sheet.read(&at).unwrap_or_default();
         if others.failure().is_some() {
-            return line(sheet, &json!({ "type": "string" }), &at, &value, How::Usual, required);
+            let schema = json!({ "type": "string" });
+            return line(sheet, &schema, &at, &value, How::Usual, required, default);
         }
-        choice(sheet, &at, &value, listed(others.get()), required)
+        let options = listed(others.get());
+        let preselects = required && matches!(collection, "trunk-documents" | "applications");
+        if let ([(only, _)], true) = (options.as_slice(), preselects && value.is_null()) {
+            value = json!(only);
+            sheet.put(&at, Some(value.clone()));
+        }
+        choice(sheet, &at, &value, options, required, default)
     })
     .into_any()
 }
 
-fn listed(others: Option<super::Others>) -> Vec<(String, String)> {
+pub(super) fn listed(others: Option<super::Others>) -> Vec<(String, String)> {
     let others = others.unwrap_or_default().resources.into_iter();
     let named = others.map(|other| {
         let name =
@@ -227,7 +277,7 @@ pub(super) fn key(
             let rename = rename.clone();
             let mut free = listed(others.get());
             free.retain(|(name, _)| !taken.contains(name));
-            select(String::new(), &json!(key), free, true, rename)
+            select(String::new(), &json!(key), free, true, "", rename)
         };
         return view! { <label><span class="unseen">{label}</span>{inside}</label> }.into_any();
     }
@@ -246,6 +296,7 @@ fn ticks(sheet: Sheet, at: &str, value: &Value, options: Vec<(String, String)>) 
     let order = StoredValue::new(order);
     let boxes = options.into_iter().map(|(option, word)| {
         let (at, is_there) = (at.to_owned(), there.contains(&option.as_str()));
+        let value = option.clone();
         let tick = move |event| {
             let now = sheet.read(&at).unwrap_or_default();
             let mut now: Vec<String> = serde_json::from_value(now).unwrap_or_default();
@@ -258,7 +309,7 @@ fn ticks(sheet: Sheet, at: &str, value: &Value, options: Vec<(String, String)>) 
             });
             sheet.put(&at, (!now.is_empty()).then(|| json!(now)));
         };
-        view! { <label><input type="checkbox" prop:checked=is_there on:change=tick/>{word}</label> }
+        view! { <label><input type="checkbox" value=value prop:checked=is_there on:change=tick/>{word}</label> }
             .into_any()
     });
     view! { <span class="ticks">{boxes.collect_view()}</span> }.into_any()
@@ -268,7 +319,7 @@ fn named(values: &[(&'static str, &'static str, &'static str)]) -> Vec<(String, 
     values.iter().map(|(value, zh, en)| ((*value).to_owned(), t(zh, en).to_owned())).collect()
 }
 
-fn word_of(value: &Value) -> Option<(String, String)> {
+pub(super) fn word_of(value: &Value) -> Option<(String, String)> {
     let value = value.as_str()?;
     Some((value.to_owned(), words::value(value).to_owned()))
 }

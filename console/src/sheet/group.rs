@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use serde_json::{Map, Value, json};
 use yunling_console_pure as pure;
 
-use super::control::{control, framed};
+use super::control::{control, default_text, framed, select, word_of};
 use super::words::{self, How, Word};
 use super::{Description, Sheet};
 use crate::lang::t;
@@ -18,6 +18,21 @@ pub(super) struct Place {
     pub(super) hint: String,
     pub(super) how: How,
     pub(super) required: bool,
+    /// Whether a list keeps at least one row.
+    pub(super) needs_row: bool,
+    /// See [`words::default`].
+    pub(super) default: &'static str,
+}
+
+impl Place {
+    fn new(at: String, label: String, how: How, required: bool) -> Self {
+        Self { at, label, hint: String::new(), how, required, needs_row: false, default: "" }
+    }
+
+    /// The hint, or else the default: for fields that have no control to show it in.
+    pub(super) fn hint_or_default(&self) -> String {
+        if self.hint.is_empty() { default_text(self.default) } else { self.hint.clone() }
+    }
 }
 
 /// The fields of a schema, in the order of their words.
@@ -38,11 +53,11 @@ pub(super) fn fields(sheet: Sheet, name: &str, schema: &Value, at: &str) -> AnyV
     let required = schema["required"].as_array().cloned().unwrap_or_default();
     let draw = |(field, word, schema): (&str, Option<&Word>, &Value)| {
         let place = place(field, word, schema, at, required.iter().any(|one| one == field));
-        one(sheet, schema, place)
+        one(sheet, schema, Place { default: words::default(name, field), ..place })
     };
     let shown = known.chain(new).filter(|(field, word, _)| {
         let is_late = !sheet.is_new && word.is_some_and(|word| word.is_first);
-        !is_late && !(at.is_empty() && sheet.hidden.split(' ').any(|hidden| hidden == *field))
+        !is_late && !(at.is_empty() && sheet.hides(field))
     });
     let (rare, usual): (Vec<_>, Vec<_>) =
         shown.partition(|(_, word, _)| word.is_some_and(|word| word.is_rare));
@@ -51,9 +66,14 @@ pub(super) fn fields(sheet: Sheet, name: &str, schema: &Value, at: &str) -> AnyV
         return usual.into_any();
     }
     // What has been set is in sight.
-    let is_open = rare.iter().any(|(field, ..)| sheet.read(&format!("{at}/{field}")).is_some());
+    let is_open = sheet.shows_rare.get_value()
+        || rare.iter().any(|(field, ..)| sheet.read(&format!("{at}/{field}")).is_some());
     let rare = rare.into_iter().map(draw).collect_view();
-    view! { {usual}<details class="rare" open=is_open><summary>{t("高级设置", "Advanced settings")}</summary><div class="fields">{rare}</div></details> }
+    let toggle = move |event: web_sys::Event| {
+        let is_open = event_target::<web_sys::HtmlDetailsElement>(&event).open();
+        let _ = sheet.shows_rare.try_set_value(is_open);
+    };
+    view! { {usual}<details class="rare" open=is_open on:toggle=toggle><summary>{t("高级设置", "Advanced settings")}</summary><div class="fields">{rare}</div></details> }
         .into_any()
 }
 
@@ -61,18 +81,13 @@ fn place(field: &str, word: Option<&Word>, schema: &Value, at: &str, required: b
     let at = format!("{at}/{field}");
     match word {
         Some(word) => Place {
-            at,
-            label: t(word.zh, word.en).to_owned(),
             hint: t(word.hint.0, word.hint.1).to_owned(),
-            how: word.how,
-            required,
+            needs_row: word.is_needed,
+            ..Place::new(at, t(word.zh, word.en).to_owned(), word.how, required || word.is_needed)
         },
         None => Place {
-            at,
-            label: field.to_owned(),
             hint: schema["description"].as_str().unwrap_or_default().replace('`', ""),
-            how: How::Usual,
-            required,
+            ..Place::new(at, field.to_owned(), How::Usual, required)
         },
     }
 }
@@ -89,8 +104,32 @@ pub(super) fn one(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
         Some("array") if !control_has(&place, &found["items"], &description) => {
             list(sheet, &found["items"], place)
         }
+        None if found["oneOf"][0]["enum"].is_array() => preset_or_custom(sheet, found, place),
         _ => control(sheet, found, place),
     }
+}
+
+/// One of a few words, or a part with fields: a number format, a session timer.
+fn preset_or_custom(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
+    const CUSTOM: &str = "custom";
+    let description = sheet.description.get_value();
+    let (name, custom, word) = match description.resolved(&schema["oneOf"][1]) {
+        ("", inline) => ("DialPrefix", inline, t("加拨前缀", "With a dial prefix")),
+        (name, found) => (name, found, t("自定义", "Custom")),
+    };
+    let presets = schema["oneOf"][0]["enum"].as_array().into_iter().flatten().filter_map(word_of);
+    let options = presets.chain([(CUSTOM.to_owned(), word.to_owned())]).collect();
+    let Place { at, label, hint, required, default, .. } = place;
+    let value = sheet.read(&at).unwrap_or_default();
+    let inside = value.is_object().then(|| fields(sheet, name, custom, &at));
+    let value = if value.is_object() { json!(CUSTOM) } else { value };
+    let here = at.clone();
+    let choose = move |chosen: String| {
+        let value = if chosen == CUSTOM { json!({}) } else { json!(chosen) };
+        sheet.reshape(|document| pure::put(document, &here, (!chosen.is_empty()).then_some(value)));
+    };
+    let choice = select(pure::field_at(&at), &value, options, required, default, choose);
+    view! { {framed(sheet, at, label, hint, required, choice)}{inside} }.into_any()
 }
 
 /// Whether a list is one control: ticks.
@@ -117,8 +156,9 @@ fn part(sheet: Sheet, name: &str, schema: &Value, place: Place) -> AnyView {
 /// Fields that belong together, below their title.
 fn titled(sheet: Sheet, place: Place, action: AnyView, inside: AnyView) -> AnyView {
     let Place { at, label, hint, .. } = place;
+    let name = pure::field_at(&at);
     view! {
-        <div class="group" role="group" aria-label=label.clone()><header><h3>{label.clone()}</h3>{action}</header><small>{hint}</small>{wrong(sheet, at)}{inside}</div>
+        <div class="group" role="group" data-field=name aria-label=label.clone()><header><h3>{label.clone()}</h3>{action}</header><small>{hint}</small>{wrong(sheet, at)}{inside}</div>
     }
     .into_any()
 }
@@ -129,7 +169,7 @@ fn absent(
     place: Place,
     add: impl Fn(web_sys::MouseEvent) + Send + Sync + 'static,
 ) -> AnyView {
-    titled(sheet, place, more(add), ().into_any())
+    titled(sheet, Place { hint: place.hint_or_default(), ..place }, more(add), ().into_any())
 }
 
 fn more(add: impl Fn(web_sys::MouseEvent) + Send + Sync + 'static) -> AnyView {
@@ -143,17 +183,21 @@ fn list(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
     let (name, found) = description.resolved(schema);
     let is_part = found["type"] == "object";
     let count = sheet.read(&place.at).and_then(|list| Some(list.as_array()?.len())).unwrap_or(0);
+    if count == 0 && place.needs_row && sheet.is_new {
+        sheet.put(&place.at, Some(json!([blank(found)])));
+        return list(sheet, schema, place);
+    }
     let items = (0..count).map(|index| {
         let at = format!("{}/{index}", place.at);
         let inside = if is_part {
             view! { <div class="fields">{fields(sheet, name, found, &at)}</div> }.into_any()
         } else {
             let label = format!("{} {}", place.label, index + 1);
-            let hint = String::new();
-            let item = Place { at: at.clone(), label, hint, how: place.how, required: false };
+            let item = Place::new(at.clone(), label, place.how, place.needs_row);
             view! { <div class="bare">{control(sheet, found, item)}</div> }.into_any()
         };
-        view! { <li>{inside}{remove(sheet, at)}</li> }.into_any()
+        let away = (count > 1 || !place.needs_row).then(|| remove(sheet, at));
+        view! { <li>{inside}{away}</li> }.into_any()
     });
     let items = items.collect_view();
     let (at, blank) = (place.at.clone(), blank(found));
@@ -203,12 +247,8 @@ fn map(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
         let inside = if is_part {
             view! { <div class="fields">{fields(sheet, name, found, &at)}</div> }.into_any()
         } else {
-            let (label, hint) = (format!("{} {key}", place.label), String::new());
-            control(
-                sheet,
-                found,
-                Place { at: at.clone(), label, hint, how: value_how, required: true },
-            )
+            let label = format!("{} {key}", place.label);
+            control(sheet, found, Place::new(at.clone(), label, value_how, true))
         };
         view! { <li><div class="bare">{named}</div>{inside}{remove(sheet, at)}</li> }.into_any()
     });
@@ -254,7 +294,7 @@ fn one_of(sheet: Sheet, name: &str, properties: &Map<String, Value>, at: &str) -
         sheet.reshape(|document| pure::put(document, &here, Some(part)));
     };
     let select = view! {
-        <select required aria-label=t("类型", "Type") on:change=choose><option value="" prop:selected=chosen.is_empty()>{t("请选择", "Select")}</option>{options.collect_view()}</select>
+        <select required name=pure::field_at(at) aria-label=t("类型", "Type") on:change=choose><option value="" prop:selected=chosen.is_empty()>{t("请选择", "Select")}</option>{options.collect_view()}</select>
     };
     let inside = properties.get(&chosen).map(|schema| {
         let word = words.iter().find(|word| word.field == chosen);
@@ -265,7 +305,7 @@ fn one_of(sheet: Sheet, name: &str, properties: &Map<String, Value>, at: &str) -
         }
         let how = word.map_or(How::Usual, |word| word.how);
         let label = word.map_or_else(|| chosen.clone(), |word| t(word.zh, word.en).to_owned());
-        control(sheet, found, Place { at, label, hint: String::new(), how, required: true })
+        control(sheet, found, Place::new(at, label, how, true))
     });
     let label = t("类型", "Type").to_owned();
     view! { {framed(sheet, at.to_owned(), label, String::new(), true, select.into_any())}{inside} }

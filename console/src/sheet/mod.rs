@@ -5,6 +5,7 @@
 mod audio;
 mod control;
 mod group;
+mod summary;
 mod words;
 
 use std::sync::{Arc, OnceLock};
@@ -17,7 +18,7 @@ use yunling_console_pure as pure;
 use crate::api::Request;
 use crate::part::{Load, Work, load};
 
-pub use words::{content as content_word, labels, value as value_word};
+pub use words::{content as content_word, default, labels, value as value_word};
 
 /// What the API's description says of documents.
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
@@ -81,6 +82,8 @@ pub struct Sheet {
     hidden: &'static str,
     /// Whether there is no such document yet: some fields count only then.
     is_new: bool,
+    /// Whether the advanced settings are open. A redraw would close them otherwise.
+    shows_rare: StoredValue<bool>,
 }
 
 impl Sheet {
@@ -103,12 +106,27 @@ impl Sheet {
             problems: RwSignal::default(),
             hidden,
             is_new,
+            shows_rare: StoredValue::new(false),
         }
     }
 
     /// The fields of a schema.
     pub fn view(self, schema: &'static str) -> AnyView {
         self.view_at(serde_json::json!({ "$ref": schema }), String::new())
+    }
+
+    /// Only these fields of a schema, named with blanks between them.
+    pub fn view_fields(self, name: &'static str, fields: &'static str) -> AnyView {
+        let description = self.description.get_value();
+        let mut schema = description.components.schemas.get(name).cloned().unwrap_or_default();
+        if let Some(Value::Object(properties)) = schema.get_mut("properties") {
+            properties.retain(|field, _| fields.split(' ').any(|wanted| wanted == field));
+        }
+        let fields = move || {
+            self.drawn.track();
+            group::fields(self, name, &schema, "")
+        };
+        view! { <div class="sheet">{fields}</div> }.into_any()
     }
 
     /// The fields of one property of a schema, whose value is at `at` in the document.
@@ -152,6 +170,10 @@ impl Sheet {
     /// Shows each message beside its field.
     pub fn mark(self, problems: Vec<(String, String)>) {
         self.problems.set(problems);
+    }
+
+    fn hides(self, field: &str) -> bool {
+        self.hidden.split(' ').any(|hidden| hidden == field)
     }
 
     fn read(self, at: &str) -> Option<Value> {

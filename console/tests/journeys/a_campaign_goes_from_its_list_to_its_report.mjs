@@ -12,6 +12,42 @@ const tone = () => {
   return Buffer.concat([header, Buffer.from(samples.buffer)]);
 };
 
+/** The message is heard in the browser and in a call, with a sample value. */
+const rehearse = async (page, picture) => {
+  await page.getByText("试听和测试呼叫").click();
+  const seconds = async (amount) => {
+    await page.getByLabel("示例值：amount").fill(amount);
+    const heard = page.waitForResponse("**/preview.wav");
+    await page.getByRole("button", { name: "试听" }).click();
+    await heard;
+    return (await page.waitForFunction(() => document.querySelector(".rehearsal audio")?.duration)).jsonValue();
+  };
+  const short = await seconds("1");
+  assert.ok(short > 0.3 && (await seconds("12345.67")) > 3 * short, "a longer amount takes longer to say");
+  await page.getByLabel("测试号码").fill("13800100021");
+  const sent = page.waitForRequest("**/VoiceNotices");
+  await page.getByRole("button", { name: "测试呼叫" }).click();
+  const { contents, finishkey } = (await sent).postDataJSON();
+  assert.deepEqual([contents[0].content, finishkey], ["12345.67", "1"]);
+  await page.locator(".story").getByText("振铃").first().waitFor();
+  await picture(page, "campaign-rehearsal");
+  await page.reload();
+};
+
+/** A draft is edited in place, and asks before changes are lost. */
+const edit = async (page, picture) => {
+  await page.getByRole("button", { name: "编辑" }).click();
+  await page.getByLabel("每天").fill("50");
+  const address = page.url();
+  for (const leave of [() => page.getByRole("link", { name: "话单" }).click(), () => page.evaluate(() => history.back())]) {
+    await Promise.all([page.waitForEvent("dialog").then((question) => question.dismiss()), leave()]);
+    await page.waitForURL(address);
+  }
+  await picture(page, "campaign-edit");
+  await page.getByRole("button", { name: "保存" }).click();
+  await page.locator(".settings").getByText("每天：50").waitFor();
+};
+
 export default async ({ open, signIn, until, picture }) => {
   const page = await open({ refusals: [409] });
   await signIn(page);
@@ -27,6 +63,11 @@ export default async ({ open, signIn, until, picture }) => {
 
   await page.getByRole("heading", { name: "春季提醒" }).waitFor();
   await page.getByText("number,amount").waitFor();
+  await rehearse(page, picture);
+  await edit(page, picture);
+  const template = page.waitForEvent("download");
+  await page.getByRole("button", { name: "下载模板" }).click();
+  assert.equal(readFileSync(await (await template).path(), "utf8"), '\ufeff"号码","amount"\r\n');
   const preview = page.getByRole("region", { name: "导入预览" });
   const choose = (text) => {
     const list = { name: "list.csv", mimeType: "text/csv", buffer: Buffer.from(text) };
@@ -59,6 +100,14 @@ export default async ({ open, signIn, until, picture }) => {
   await seen;
   await preview.waitFor({ state: "detached" });
   await page.getByText("前 200 个号码").waitFor();
+
+  // Cells copied from a spreadsheet arrive with tabs.
+  await page.getByRole("button", { name: "粘贴号码" }).click();
+  await page.getByLabel("号码表", { exact: true }).fill("号码\tamount\n13600100001\t7\n");
+  await preview.getByText("七元").waitFor();
+  await page.getByRole("button", { name: "上传" }).click();
+  await page.getByText("2 个号码").waitFor();
+  await page.getByRole("button", { name: "选择文件" }).first().click();
 
   await upload(LIST.replaceAll("138001", "139001"), "替换现有号码表");
   await page.getByText("13900100013").waitFor();

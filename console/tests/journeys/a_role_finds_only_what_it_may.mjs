@@ -35,7 +35,8 @@ export default async ({ url, owner, application, open, signIn, picture }) => {
   await page.getByText("您的角色无权访问此页面").waitFor();
 
   const agent = { email: "agent@example.com", password: "a long enough password" };
-  await join(agent, "agent");
+  const atDesk = await join(agent, "agent");
+  assert.equal((await ask("/api/v1/conversations/CV1/hang-up", {}, atDesk.accessToken)).status, 403, "an agent ends no other call");
   const desk = await open();
   await signIn(desk, agent);
   await desk.getByRole("heading", { name: "试一试" }).waitFor();
@@ -64,4 +65,5 @@ export default async ({ url, owner, application, open, signIn, picture }) => {
   const roles = office.getByRole("dialog").getByLabel("角色").locator("option");
   await roles.first().waitFor({ state: "attached" });
   assert.deepEqual(await roles.allTextContents(), ["管理员", "分析员", "班长", "坐席"]);
+  assert.equal(await office.getByRole("dialog").getByLabel("角色").inputValue(), "analyst");
 };

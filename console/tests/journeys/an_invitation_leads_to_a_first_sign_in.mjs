@@ -14,12 +14,15 @@ export default async ({ url, owner, open, signIn, picture }) => {
   const invitation = await invited.json();
   assert.equal(invited.status, 201, JSON.stringify(invitation));
 
-  const page = await open();
+  const page = await open({ refusals: [400, 422] });
   const link = new URL(invitation.url);
   await page.goto(link.pathname + link.hash);
   await page.getByRole("heading", { name: "欢迎使用云铃" }).waitFor();
   await picture(page, "welcome");
   await page.getByLabel("姓名").fill("韩梅梅");
+  await page.getByLabel("密码").fill("12345678");
+  await page.getByRole("button", { name: "继续" }).click();
+  await page.getByRole("alert").waitFor();
   await page.getByLabel("密码").fill("a long enough password");
   await page.getByRole("button", { name: "继续" }).click();
   await page.getByRole("heading", { name: "概览" }).waitFor();

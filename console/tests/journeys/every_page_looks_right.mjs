@@ -27,10 +27,11 @@ export default async ({ account, application, api, owner, operator, open, signIn
   const fact = (name) => details.locator(`.summary dt:text-is("${name}") + dd`).innerText();
   assert.match(await fact("主叫"), /13800100050$/);
   assert.match(await fact("被叫"), /13800100051$/);
-  assert.match(await fact("显示号码"), /^(\+86|0)108000\d{4}/);
+  assert.match(await fact("显示号码"), /^0108000\d{4}/);
+  await details.locator(".summary dd", { hasText: /^demo$/i }).waitFor();
   await details.context().close();
 
-  const stories = [`/conversations/${requestid}`, story, `${story}?tab=sip`, `${story}?tab=callbacks`, "/me", "/flows/hotline"];
+  const stories = [`/conversations/${requestid}`, story, `${story}?tab=sip`, `${story}?tab=callbacks`, "/me", "/flows/hotline", "/batches/~new"];
   const visits = VIEWS.flatMap((view) => [[view, owner, stories], [view, operator, []]]);
   for (const [view, who, others] of visits) {
     const page = await open(view);

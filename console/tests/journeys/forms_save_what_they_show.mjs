@@ -1,11 +1,17 @@
 // Rows of lists and maps are added, removed and renamed. The API must then hold what the form showed.
 import assert from "node:assert/strict";
+import { fill, leaves, repeated, shown } from "../sheet.mjs";
 
 const values = (inputs) => inputs.evaluateAll((all) => all.map((input) => input.value));
 const add = (group) => group.getByRole("button", { name: "添加" }).first().click();
 const removeFirst = (group) => group.getByRole("button", { name: "移除" }).first().click();
 
-export default async ({ api, open, signIn, picture }) => {
+export default async (world) => {
+  await byHand(world);
+  await everyForm(world);
+};
+
+const byHand = async ({ api, open, signIn, picture }) => {
   const page = await open();
   await signIn(page);
   const group = (name) => page.getByRole("group", { name, exact: true });
@@ -92,4 +98,130 @@ export default async ({ api, open, signIn, picture }) => {
     q: { menu: { say: [{ type: "digits", content: "1" }], keys: { 1: "bye" }, otherwise: "bye" } },
     bye: { hang_up: {} },
   });
+};
+
+const SAY = [{ type: "digits", content: "1" }, { type: "voice", content: "prompt1.wav" }];
+const SHORT = [{ type: "number", content: "2" }];
+const [MORNING, EVENING] = [{ from: "09:00", to: "12:00" }, { from: "18:00", to: "20:00" }];
+const WEEK = [{ days: ["mon"], ...MORNING }, { days: ["tue", "wed"], ...EVENING }];
+
+// Each list and map of each form. The schemas say which there are, so a new one fails until it is added here.
+const everyForm = async ({ url, api, application, operator, open, signIn, picture }) => {
+  const page = await open();
+  await signIn(page, operator);
+  const { schemas } = (await api("/openapi.json")).components;
+  const exercised = [];
+  // Without a reload, which takes longer than filling in the form.
+  const visit = async (path) => {
+    const title = await page.title();
+    await page.evaluate((path) => {
+      history.pushState(null, "", path);
+      dispatchEvent(new PopStateEvent("popstate"));
+    }, path);
+    await page.waitForFunction((title) => document.title !== title && document.querySelector(".sheet"), title);
+    for (const rare of await page.locator(".rare:not([open]) summary").all()) await rare.click();
+  };
+  const submit = async (schema, wanted, read, confirm = async () => {}) => {
+    exercised.push(...(await fill(page, schemas, schema, wanted)));
+    const ours = (pairs) => Object.fromEntries(pairs.filter(([name]) => name.split(/[.[]/)[0] in wanted));
+    const onScreen = ours(await shown(page));
+    assert.deepEqual(onScreen, Object.fromEntries(leaves(wanted)), `${schema} on the screen`);
+    await picture(page, `form-${schema}`);
+    const sent = page.waitForResponse((answer) => answer.request().method() !== "GET" && !answer.url().endsWith("preview"));
+    await page.locator(".form button[type=submit]").click();
+    await confirm();
+    const answer = await sent;
+    const body = await answer.json();
+    assert.ok(answer.ok() && (body.statusCode ?? "0") === "0", JSON.stringify(body));
+    assert.deepEqual(ours(leaves(read(body, answer.request()))), onScreen, `${schema} as saved`);
+    await page.locator(".unsaved").waitFor({ state: "detached" });
+    return body;
+  };
+  const create = async (path, schema, wanted) => {
+    await visit(`/${path}/~new?tab=form`);
+    await showsDefaults(page, schemas[schema]);
+    return (await submit(schema, wanted, (body) => body.resource.document)).resource;
+  };
+
+  const carrier = page.waitForResponse("**/api/v1/trunk-documents/carrier-a");
+  await page.goto("/trunk-documents/carrier-a");
+  const { uri } = (await (await carrier).json()).document;
+  await page.locator(".sheet").waitFor();
+  const trunk = await create("trunk-documents", "TrunkDocument", {
+    name: "rows", uri, enabled: false, number_format: { prefix: "9" }, session_timer: { interval_s: 600, min_s: 120 },
+    accept_from: ["198.51.100.0/24", "203.0.113.0/24"], media_from: ["198.51.100.0/25", "203.0.113.0/25"], codecs: ["pcmu"],
+  });
+  assert.equal(trunk.document.enabled, false);
+  const trunks = ["rows", "carrier-a"];
+  await create("routes", "RouteDocument", { prefix: "+86139", trunks });
+  await page.getByRole("link", { name: "账号管理" }).click();
+  await page.getByRole("row").filter({ hasText: "正常" }).getByRole("button", { name: "进入" }).click();
+  await page.getByRole("heading", { name: "概览" }).waitFor();
+
+  const origins = ["https://a.example.com", "https://b.example.com"];
+  const applications = [(await create("applications", "ApplicationDocument", { name: "rows", origins })).key, application];
+  await create("caller-ids", "CallerIdDocument", { number: "01080001009", applications, trunks });
+  const numbers = ["01080001009", "01080001001"];
+  await create("caller-id-pools", "CallerIdPoolDocument", { name: "rows", numbers, sticky: true });
+  await create("schedules", "ScheduleDocument", {
+    name: "rows", hours: WEEK, special_days: [{ from: "2031-10-01", hours: [MORNING, EVENING] }, { from: "2031-10-08" }],
+  });
+  const skills = { billing: 7, english: 3 };
+  await create("queues", "QueueDocument", {
+    name: "rows", application, skills, welcome: SAY, announcements: [{ after_s: 10, say: SAY }, { after_s: 40, say: SHORT }],
+    agent_hears: SAY, call_back: { after_s: 60, key: "1", say: SAY }, dispositions: ["成交", "再联系"],
+  });
+  await create("agents", "AgentDocument", { number: "2002", queues: { support: 1, rows: 2 }, skills, applications });
+  await create("inbound-numbers", "InboundNumberDocument", { number: "01080002009", application, to: { queue: "rows" }, trunks });
+  await create("flows", "FlowDocument", {
+    name: "every-step", application,
+    steps: {
+      hello: { play: { say: SAY, next: "menu" } },
+      menu: { menu: { say: SHORT, keys: { 1: "code", 2: "wait" }, wrong_key: SHORT, otherwise: "bye" } },
+      code: { collect: { say: SHORT, keep_as: "code", next: "sort", otherwise: "bye" } },
+      sort: { choose: { by: "code", cases: { "1*": "ask", "2*": "wait" }, otherwise: "bye" } },
+      ask: { ask: { url: `${url}/dev/inbox/ask`, next: ["wait", "mail"], otherwise: "bye" } },
+      wait: { queue: { queue: "rows", skills } },
+      mail: { voicemail: { say: SHORT } },
+      bye: { hang_up: { say: SHORT } },
+    },
+    start: "hello",
+  });
+
+  await visit("/campaigns/~new");
+  await submit("NewCampaign", {
+    name: "every row", appid: application, contents: SAY.map((item) => ({ ...item, lang: "zh" })), windows: WEEK,
+    holidays: ["2031-10-01", "2031-10-02"], callerIds: { numbers },
+    retries: [{ on: "busy", afterMin: [10, 60] }, { on: "no_answer", afterMin: [30], otherCallerId: true }],
+    zones: [{ prefix: "+86991", zone: "Asia/Urumqi" }, { prefix: "+852", zone: "Asia/Hong_Kong" }],
+  }, (body) => body.definition);
+
+  // A notification has no stored document to read, so the accepted request stands in for it.
+  const accepted = (_, request) => request.postDataJSON();
+  await visit("/try");
+  await page.getByLabel("被叫号码").fill("13800100013");
+  await page.locator("[name=appid]").selectOption(application);
+  await submit("NoticeRequest", { contents: SAY }, accepted);
+  await visit("/batches/~new");
+  await page.getByRole("button", { name: "粘贴号码" }).click();
+  await page.getByLabel("号码表").fill("13800100013");
+  await page.getByRole("region", { name: "导入预览" }).waitFor();
+  const confirm = () => page.getByRole("dialog").getByRole("button", { name: "开始呼叫" }).click();
+  await submit("BatchNoticeRequest", { appid: application, contents: SAY }, accepted, confirm);
+
+  const forms = Object.keys(schemas).filter((name) => name.endsWith("Document") && schemas[name.replace("Document", "Resource")]);
+  assert.ok(forms.length >= 13, forms.join());
+  const all = [...forms, "NewCampaign", "NoticeRequest", "BatchNoticeRequest"].flatMap(($ref) => repeated(schemas, { $ref }));
+  assert.deepEqual(all.filter((name) => !exercised.includes(name)), []);
+  assert.ok(all.includes("MenuStepDocument.keys"), "nested maps are counted");
+};
+
+/** An empty form shows each number and flag whose default the API reference gives. */
+const showsDefaults = async (page, schema) => {
+  for (const [name, { description = "" }] of Object.entries(schema.properties)) {
+    const [, value] = description.match(/Default: (\d+|true|false)[.,]/) ?? [];
+    if (!value) continue;
+    const shown = await page.locator(`[name=${name}]`).evaluate((one) => (one.role === "switch" ? String(one.checked) : one.placeholder));
+    assert.equal(shown.replace("默认：", ""), value, name);
+  }
 };

@@ -160,6 +160,12 @@ fn assert_not_heard(name: &str, heard: &[i16], lang: Lang, token: &str) {
     assert!(found.likeness < 0.8, "{name}: {token} is heard at {}", sound::seconds(found.at));
 }
 
+/// The digits 902 in Chinese, and not another digit.
+pub(crate) fn assert_hears_902(name: &str, heard: &[i16]) {
+    assert_in_order(name, heard, &[DIGITS_ZH], ALIKE);
+    assert_not_heard(name, heard, Lang::Zh, "n7");
+}
+
 /// Packets came whole, and 20 ms apart as far as the machine allowed.
 fn assert_even(name: &str, ended: &Value, bare: &BareLoop) {
     let rtp = &ended["rtp"];

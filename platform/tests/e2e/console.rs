@@ -8,6 +8,9 @@ use std::process::Command;
 
 use serde_json::json;
 
+use crate::audio_notice::assert_hears_902;
+use crate::first_start::{EMAIL, Installation, printed_password, succeeds};
+use crate::support::carrier::Carrier;
 use crate::support::dev::Dev;
 use crate::support::node::Node;
 use crate::support::tenant::{ACCOUNT, APPID, TOKEN};
@@ -33,6 +36,7 @@ journeys! {
     a_campaign_goes_from_its_list_to_its_report
     settings_are_changed_after_a_look_at_the_changes
     forms_save_what_they_show
+    a_batch_is_created_and_a_call_hung_up
     callbacks_are_recovered_from_the_overview
     a_flow_is_edited_simulated_and_rolled_back
     a_voicemail_reaches_the_inbox
@@ -67,6 +71,19 @@ async fn everything_works_under_a_path_prefix() {
     travel_to(&node.url(), "everything_works_under_a_path_prefix");
 }
 
+#[tokio::test]
+async fn the_checklist_leads_to_a_first_call() {
+    let (place, carrier) = (Installation::new(), Carrier::start(&[]).await);
+    let password = printed_password(&succeeds(&mut place.init()));
+    let _server = place.serve().await;
+    let (url, trunk) = (format!("http://{}", place.http()), format!("sip:{}", carrier.address()));
+    let env = [("EMAIL", EMAIL), ("PASSWORD", password.as_str()), ("TRUNK", trunk.as_str())];
+    travel_with(&url, "the_checklist_leads_to_a_first_call", &env);
+
+    let ended = carrier.wait_for("13800100000", "ended").await;
+    assert_hears_902("the test call", &Carrier::recording(&ended));
+}
+
 /// Runs a journey with a product and a browser of its own.
 fn travel(journey: &str) {
     let dev = Dev::start();
@@ -74,11 +91,17 @@ fn travel(journey: &str) {
 }
 
 fn travel_to(url: &str, journey: &str) {
+    travel_with(url, journey, &[]);
+}
+
+/// `env` tells the journey what it cannot know, such as a generated password.
+fn travel_with(url: &str, journey: &str, env: &[(&str, &str)]) {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR")).join("../console/tests");
     let pictures = Path::new(env!("CARGO_TARGET_TMPDIR")).join("console");
     let travelled = Command::new("node")
         .args(["run.mjs", journey, url])
         .arg(&pictures)
+        .envs(env.iter().copied())
         .current_dir(tests)
         .output()
         .expect("node is there: `cargo xtask test console` installs it");

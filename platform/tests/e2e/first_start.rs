@@ -14,17 +14,17 @@ use crate::support::ports::Ports;
 use crate::support::process::Process;
 use crate::support::{LOOK, PATIENCE, until};
 
-const EMAIL: &str = "ops@example.com";
+pub(crate) const EMAIL: &str = "ops@example.com";
 
 /// A working directory in which commands run without `--config`.
-struct Installation {
+pub(crate) struct Installation {
     folder: TempDir,
     ports: Ports,
     client: Client,
 }
 
 impl Installation {
-    fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let client = Client::builder().no_proxy().timeout(PATIENCE).build().unwrap();
         Self { folder: tempfile::tempdir().unwrap(), ports: Ports::claim(), client }
     }
@@ -33,7 +33,7 @@ impl Installation {
         self.folder.path().join(name)
     }
 
-    fn http(&self) -> String {
+    pub(crate) fn http(&self) -> String {
         format!("127.0.0.1:{}", self.ports.named(0))
     }
 
@@ -46,14 +46,14 @@ impl Installation {
         command
     }
 
-    fn init(&self) -> Command {
+    pub(crate) fn init(&self) -> Command {
         let (http, sip, rtp) = (self.http(), self.ports.named(2), self.ports.rtp());
         self.command(&format!(
             "init --email {EMAIL} --http {http} --sip-port {sip} --rtp-ports {rtp}"
         ))
     }
 
-    async fn serve(&self) -> Process {
+    pub(crate) async fn serve(&self) -> Process {
         let mut server = Process::spawn("node", &mut self.command("serve"), &self.file("node.log"));
         until("the node is ready", || {
             server.assert_running();
@@ -88,7 +88,7 @@ impl Installation {
     }
 }
 
-fn succeeds(command: &mut Command) -> String {
+pub(crate) fn succeeds(command: &mut Command) -> String {
     let Output { status, stdout, stderr } = command.output().unwrap();
     assert!(status.success(), "{}", String::from_utf8_lossy(&stderr));
     String::from_utf8(stdout).unwrap()
@@ -100,7 +100,7 @@ fn fails(command: &mut Command, expected: &str) {
     assert!(!output.status.success() && error.contains(expected), "{error}");
 }
 
-fn printed_password(output: &str) -> String {
+pub(crate) fn printed_password(output: &str) -> String {
     let line = output.lines().find_map(|line| line.strip_prefix("Password: ")).unwrap();
     line.split(' ').next().unwrap().to_owned()
 }

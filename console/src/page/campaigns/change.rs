@@ -1,11 +1,11 @@
-//! Another end, other hours and rules for a campaign that is paused.
+//! Another end, other hours and rules for a draft or a paused campaign.
 
 use leptos::prelude::*;
 
 use crate::api::Request;
 use crate::api::types::Campaign;
 use crate::lang::t;
-use crate::part::{Load, Work, form, nothing, toast};
+use crate::part::{Load, Work, form, nothing, toast, unsaved};
 use crate::sheet::{self, Sheet};
 
 /// What a campaign keeps.
@@ -20,14 +20,30 @@ pub fn editable(campaign: &Campaign) -> serde_json::Value {
     serde_json::to_value(&definition).unwrap_or_default()
 }
 
-pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
+/// Calls `saved` after each save.
+pub fn view(
+    id: String,
+    campaign: Load<Campaign>,
+    saved: impl Fn() + Copy + Send + Sync + 'static,
+) -> AnyView {
     // Untracked: its counts are read again and again, and what is being written must stay.
     let Some(now) = campaign.get_untracked() else { return nothing() };
     let definition = editable(&now);
+    let note = if now.progress.state == "draft" {
+        t("已保存", "Saved")
+    } else {
+        t("已保存，任务继续后生效", "Saved. Changes apply when the campaign resumes.")
+    };
     sheet::described(move |description| {
         let (work, id) = (Work::new(), id.clone());
         let sheet = Sheet::new(work, description, definition.clone(), KEPT, false);
-        form(work, sheet.view("NewCampaign"), t("保存", "Save"), move |_| {
+        let is_changed = RwSignal::new(false);
+        let fixed = t(
+            "应用、播报内容和按键无法修改。如需修改，请复制任务。",
+            "The application, message and keys are fixed. To change them, duplicate the campaign.",
+        );
+        let fields = view! { <p class="soft">{fixed}</p>{sheet.view("NewCampaign")} };
+        let form = form(work, fields.into_any(), t("保存", "Save"), move |_| {
             let address = format!("/api/v1/campaigns/{id}");
             let mut definition = sheet.document();
             // An absent `cdrUrl` would keep the old one.
@@ -36,12 +52,25 @@ pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
             }
             let request = Request::<Campaign>::to("PUT", &address).json(&definition);
             work.run(request.send(), move |changed| {
-                toast(t(
-                    "已保存，任务继续后生效",
-                    "Saved. Changes apply when the campaign resumes.",
-                ));
+                toast(note);
+                is_changed.set(false);
                 campaign.put(changed);
+                saved();
             });
+        });
+        unsaved(is_changed, form)
+    })
+}
+
+/// A campaign's settings to read. `hidden` names the fields to leave out.
+pub fn summary(campaign: Load<Campaign>, hidden: &'static str) -> AnyView {
+    let definition = Memo::new(move |_| campaign.get().as_ref().map(editable));
+    sheet::described(move |description| {
+        (move || {
+            let sheet =
+                Sheet::new(Work::new(), description.clone(), definition.get()?, hidden, false);
+            Some(sheet.summary("NewCampaign"))
         })
+        .into_any()
     })
 }

@@ -2,14 +2,13 @@
 
 use leptos::prelude::*;
 
-use super::one::settings;
-use super::{SCOPE, list, plan};
+use super::{SCOPE, change, list, plan, rehearsal};
 use crate::api::operations::start_campaign;
 use crate::api::types::{Campaign, CampaignContent};
 use crate::lang::t;
 use crate::part::{Load, Work, column, dialog, form, icon, section, table, toast};
-use crate::session;
 use crate::sheet::content_word;
+use crate::{address, session};
 
 pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
     let has_list = Memo::new(move |_| campaign.get().is_some_and(|one| one.progress.total > 0));
@@ -25,10 +24,35 @@ pub fn view(id: String, campaign: Load<Campaign>) -> AnyView {
     };
     view! {
         {section(t("播报内容", "Message"), contents(campaign))}
+        {settings(id.clone(), campaign, listed)}
         {section(t("1. 号码表", "1. Contact list"), list::view(id, campaign, listed))}
         {plan_and_start}
     }
     .into_any()
+}
+
+/// The summary, or the form in its place. Saving bumps `listed`, which repeats the dry run.
+fn settings(id: String, campaign: Load<Campaign>, listed: RwSignal<u32>) -> AnyView {
+    let edits = RwSignal::new(false);
+    let toggle = move |_| {
+        if address::may_leave() {
+            edits.update(|edits| *edits = !*edits);
+        }
+    };
+    let word =
+        move || if edits.get() { t("取消编辑", "Cancel editing") } else { t("编辑", "Edit") };
+    let toggle = session::may(SCOPE)
+        .then(|| view! { <button type="button" on:click=toggle>{word}</button> });
+    let saved = move || {
+        edits.set(false);
+        listed.update(|times| *times += 1);
+    };
+    let inside = move || match edits.get() {
+        true => change::view(id.clone(), campaign, saved),
+        false => change::summary(campaign, "name contents queue"),
+    };
+    view! { <section class="part"><header class="between"><h2>{t("设置", "Settings")}</h2>{toggle}</header>{inside}</section> }
+        .into_any()
 }
 
 /// Starts the campaign after a confirmation that shows the size of its list.
@@ -57,7 +81,7 @@ fn start_button(id: String, campaign: Load<Campaign>) -> AnyView {
     .into_any()
 }
 
-/// What callees will hear, and whatever else it was made with on demand.
+/// What callees will hear, and the ways to hear it first.
 fn contents(campaign: Load<Campaign>) -> AnyView {
     let said = Memo::new(move |_| campaign.get().and_then(|one| one.definition.contents));
     let queue = move || {
@@ -75,9 +99,9 @@ fn contents(campaign: Load<Campaign>) -> AnyView {
         ];
         said.get().filter(|said| !said.is_empty()).map(|said| table(&said, &columns, None))
     };
-    view! {
-        {queue}{lines}
-        <details class="more"><summary>{t("全部设置", "All settings")}</summary>{settings(campaign)}</details>
-    }
-    .into_any()
+    let has_message = said.get_untracked().is_some_and(|said| !said.is_empty());
+    let rehearsal = (has_message && session::may(SCOPE)).then(|| {
+        view! { <details class="more"><summary>{t("试听和测试呼叫", "Preview and test call")}</summary>{rehearsal::view(campaign)}</details> }
+    });
+    view! { {queue}{lines}{rehearsal} }.into_any()
 }

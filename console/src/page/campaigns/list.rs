@@ -9,7 +9,7 @@ use crate::api::operations::{
 use crate::api::types::Campaign;
 use crate::lang::t;
 use crate::page::import::Import;
-use crate::part::{Load, Tone, Values, Work, badge, choice, download, file, form, load, toast};
+use crate::part::{Load, Tone, Values, Work, badge, choice, download, form, load, toast};
 
 /// `listed` is one more with every list: a corrected one may have as many numbers as the one before, and
 /// whoever shows them needs another look all the same.
@@ -31,25 +31,12 @@ pub fn view(id: String, campaign: Load<Campaign>, listed: RwSignal<u32>) -> AnyV
             }
         })
     };
-    let columns = move || {
-        let contents = campaign.get().and_then(|one| one.definition.contents).unwrap_or_default();
-        let named = contents.iter().filter_map(|content| {
-            let (_, rest) = content.content.split_once('{')?;
-            Some(rest.split_once('}')?.0.to_owned())
-        });
-        let all: Vec<String> = std::iter::once("number".to_owned()).chain(named).collect();
-        all.join(",")
-    };
+    let named = campaign.get_untracked().map(|one| super::columns_of(&one)).unwrap_or_default();
+    let columns = [vec!["number".to_owned()], named.clone()].concat().join(",");
     let (import, previewed, watched) = (Import::new(), id.clone(), id.clone());
-    let field = file("file", t("号码表", "Contact list"))
-        .hint(t(
-            "支持 CSV、文本和 Excel（.xlsx），最大 16 MiB。",
-            "CSV, text or Excel (.xlsx), up to 16 MiB.",
-        ))
-        .required()
-        .view(Some(work));
-    let field = import
-        .view(field, t("播报效果", "Spoken as"), move || preview_campaign_numbers(&previewed));
+    let (label, texts) = (t("号码表", "Contact list"), t("播报效果", "Spoken as"));
+    let field =
+        import.view(work, label, named, texts, move || preview_campaign_numbers(&previewed));
     // Polled apart from the page, which would be redrawn when the state becomes `loading`.
     let progress = move || {
         work.is_busy().then(|| {
@@ -65,12 +52,12 @@ pub fn view(id: String, campaign: Load<Campaign>, listed: RwSignal<u32>) -> AnyV
         {progress}
     };
     let send = move |values: Values| {
-        let Some(chosen) = values.file("file") else { return };
         let request = match values.text("way").as_str() {
             "add" => add_campaign_numbers(&id),
             _ => upload_campaign_numbers(&id),
         };
-        work.run(request.body(&chosen.into(), "text/csv").send(), move |list| {
+        let Some(request) = import.attach(request) else { return };
+        work.run(request.send(), move |list| {
             toast(&format!("{}{}", list.added, t(" 个新号码", " new numbers")));
             import.clear();
             listed.update(|lists| *lists += 1);

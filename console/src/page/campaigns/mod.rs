@@ -6,6 +6,7 @@ mod list;
 mod new;
 mod one;
 mod plan;
+mod rehearsal;
 mod report;
 mod runs;
 
@@ -13,7 +14,7 @@ use leptos::prelude::*;
 
 use crate::address::part;
 use crate::api::operations::list_campaigns;
-use crate::api::types::{CampaignCounts, CampaignSummary};
+use crate::api::types::{Campaign, CampaignCounts, CampaignSummary};
 use crate::lang::t;
 use crate::part::{
     Column, Slice, Tone, badge, column, cursor, empty, head, link, listing, load, nothing,
@@ -64,6 +65,12 @@ fn columns() -> Vec<Column<CampaignSummary>> {
         }),
         column(t("创建时间", "Created"), "num", |one| time::when(&one.created_at)),
     ]
+}
+
+/// The columns that its message takes from the contact list.
+fn columns_of(campaign: &Campaign) -> Vec<String> {
+    let contents = campaign.definition.contents.iter().flatten();
+    yunling_console_pure::lists::columns(contents.map(|item| item.content.as_str()))
 }
 
 /// How many numbers need no call any more.

@@ -10,7 +10,7 @@ use crate::api::Request;
 use crate::api::operations::get_campaign;
 use crate::api::types::Campaign;
 use crate::lang::t;
-use crate::part::{Work, form, head, load, nothing};
+use crate::part::{Work, form, head, load, nothing, unsaved};
 use crate::sheet::{self, Description, Sheet};
 
 pub fn page() -> AnyView {
@@ -43,10 +43,11 @@ fn fill(description: Arc<Description>, mut definition: Value) -> AnyView {
     }
     let work = Work::new();
     let sheet = Sheet::new(work, description, definition, "inheritedCdrUrl", true);
-    form(work, sheet.view("NewCampaign"), t("保存", "Save"), move |_| {
+    let form = form(work, sheet.view("NewCampaign"), t("保存", "Save"), move |_| {
         let request = Request::<Campaign>::to("POST", "/api/v1/campaigns").json(&sheet.document());
         work.run(request.send(), |made| {
             address::go(&format!("/campaigns/{}", made.progress.campaign_id));
         });
-    })
+    });
+    unsaved(RwSignal::new(false), form)
 }

@@ -10,7 +10,7 @@ use crate::api::operations::{
 use crate::api::types::{Campaign, CampaignNumber};
 use crate::lang::t;
 use crate::part::{
-    Load, Tone, badge, button, column, confirm, cursor, download, empty, facts, head, json, link,
+    Load, Tone, badge, button, column, confirm, cursor, download, empty, facts, head, link,
     listing, load, nothing, split, table, tabs,
 };
 use crate::{session, time};
@@ -187,17 +187,12 @@ fn rules_now(id: String, campaign: Load<Campaign>) -> AnyView {
         Memo::new(move |_| campaign.get().is_some_and(|one| one.progress.state == "paused"));
     (move || {
         if is_paused.get() && session::may(SCOPE) {
-            change::view(id.clone(), campaign)
+            change::view(id.clone(), campaign, || ())
         } else {
-            settings(campaign)
+            change::summary(campaign, "name")
         }
     })
     .into_any()
-}
-
-/// All that it was made with.
-pub(super) fn settings(campaign: Load<Campaign>) -> AnyView {
-    campaign.show(|one| json(&serde_json::to_value(&one.definition).unwrap_or_default()))
 }
 
 /// Rules with how many numbers they hold back.

@@ -1,6 +1,7 @@
 //! Each party's leg: how it was reached, and what its media were like.
 
 use leptos::prelude::*;
+use yunling_console_pure::national;
 
 use super::{said, state};
 use crate::api::types::TimelineLeg;
@@ -17,7 +18,8 @@ pub fn names(legs: &[TimelineLeg]) -> Vec<&'static str> {
 pub fn caller_ids(kind: &str, legs: &[TimelineLeg]) -> Option<String> {
     let dialled =
         legs.iter().filter(|leg| kind == "click" || leg.role.as_deref() == Some("customer"));
-    let mut lines: Vec<&str> = dialled.filter_map(|leg| leg.line.as_deref()).collect();
+    let mut lines: Vec<String> =
+        dialled.filter_map(|leg| leg.line.as_deref().map(national)).collect();
     lines.dedup();
     (!lines.is_empty()).then(|| lines.join(", "))
 }
@@ -38,7 +40,11 @@ pub fn view(legs: &[TimelineLeg]) -> AnyView {
         column(t("号码", "Number"), "num", |leg| {
             // An inbound caller's `number` is the one they dialled.
             let is_inbound = leg.party == "caller" && leg.role.as_deref() == Some("customer");
-            if is_inbound { leg.line.clone().into_any() } else { leg.number.clone().into_any() }
+            if is_inbound {
+                leg.line.as_deref().map(national).into_any()
+            } else {
+                national(&leg.number).into_any()
+            }
         }),
         column(t("线路", "Trunk"), "", |leg| {
             leg.trunk.clone().unwrap_or_else(|| "—".to_owned()).into_any()

@@ -3,6 +3,7 @@
 
 pub mod callbacks;
 mod events;
+mod hang_up;
 mod ladder;
 mod legs;
 mod player;
@@ -13,14 +14,19 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use leptos::prelude::*;
+use yunling_console_pure::national;
 
 use crate::address;
-use crate::api::operations::{follow_timeline, get_timeline};
-use crate::api::types::{Bilingual, ConversationTimeline, ConversationTimelineEvent, TimelineHead};
+use crate::api::operations::{follow_timeline, get_timeline, list_applications};
+use crate::api::types::{
+    ApplicationResources, Bilingual, ConversationTimeline, ConversationTimelineEvent, TimelineHead,
+};
 use crate::api::{Failure, follow};
 use crate::lang::{is_english, t};
 use crate::part::{Load, Tone, badge, facts, head, id, load, nothing, section, tabs};
 use crate::{session, time, words};
+
+pub use hang_up::HangUp;
 
 /// Before a stream that broke off is followed anew.
 const PAUSE: Duration = Duration::from_secs(2);
@@ -55,7 +61,11 @@ pub fn story(wanted: &str) -> AnyView {
             address::replace(&request);
         }
     });
-    whole.show(move |whole| draw(whole, told.events))
+    let hang_up = HangUp::new();
+    let applications =
+        session::may("settings:read").then(|| load(|| list_applications().with("limit", "500")));
+    view! { {whole.show(move |whole| draw(whole, told.events, applications, hang_up))}{hang_up.dialog()} }
+        .into_any()
 }
 
 /// What is told of a conversation while it is under way.
@@ -106,7 +116,12 @@ impl Told {
     }
 }
 
-fn draw(whole: ConversationTimeline, told: RwSignal<Vec<ConversationTimelineEvent>>) -> AnyView {
+fn draw(
+    whole: ConversationTimeline,
+    told: RwSignal<Vec<ConversationTimelineEvent>>,
+    applications: Option<Load<ApplicationResources>>,
+    hang_up: HangUp,
+) -> AnyView {
     let ConversationTimeline { conversation, events, legs, recordings, deliveries } = whole;
     let names = legs::names(&legs);
     let known = events.clone();
@@ -149,15 +164,32 @@ fn draw(whole: ConversationTimeline, told: RwSignal<Vec<ConversationTimelineEven
         }
         .into_any(),
     };
-    view! { {summary(conversation, caller_ids)}{tabs(views, show)} }.into_any()
+    view! { {summary(conversation, caller_ids, applications, hang_up)}{tabs(views, show)} }
+        .into_any()
 }
 
-fn summary(about: TimelineHead, caller_ids: Option<String>) -> AnyView {
+/// The application's name, or its ID if it has none or the user cannot list applications.
+fn application(sid: String, applications: Option<Load<ApplicationResources>>) -> AnyView {
+    (move || {
+        let known = applications.and_then(Load::get).unwrap_or_default().resources;
+        let name = known.into_iter().find(|one| one.key == sid).and_then(|one| one.document.name);
+        name.filter(|name| !name.is_empty()).map_or_else(|| id(&sid), IntoAny::into_any)
+    })
+    .into_any()
+}
+
+fn summary(
+    about: TimelineHead,
+    caller_ids: Option<String>,
+    applications: Option<Load<ApplicationResources>>,
+    hang_up: HangUp,
+) -> AnyView {
+    let end = (about.state != "ended").then(|| hang_up.button(&about.id, &about.to));
     let state = state(&about.state, about.result.as_deref());
     let reason =
         about.reason.as_ref().map(|reason| view! { <span class="soft">{said(reason)}</span> });
     let number = |number: Option<String>| {
-        let number = number.unwrap_or_else(|| "—".to_owned());
+        let number = national(number.as_deref().unwrap_or("—"));
         view! { <span class="num">{number}</span> }.into_any()
     };
     let mut known = vec![
@@ -177,12 +209,12 @@ fn summary(about: TimelineHead, caller_ids: Option<String>) -> AnyView {
     known.extend([
         (t("开始时间", "Start time"), time::when(&about.started_at)),
         (t("请求 ID", "Request ID"), id(&about.request_id)),
-        (t("应用", "Application"), id(&about.application_sid)),
+        (t("应用", "Application"), application(about.application_sid, applications)),
     ]);
     if let Some(text) = about.user_data.filter(|text| !text.is_empty()) {
         known.push((t("用户数据", "User data"), text.into_any()));
     }
-    view! { <div class="panel summary">{facts(known)}</div> }.into_any()
+    view! { <div class="panel summary call">{facts(known)}{end}</div> }.into_any()
 }
 
 /// Where a conversation or a leg is, as a badge.

@@ -29,15 +29,20 @@ pub fn actions(path: &str, one: &Resource) -> AnyView {
 /// Works in an account from then on.
 pub fn enter(one: &Resource) -> AnyView {
     let name = one.document["name"].as_str().unwrap_or_default();
-    let (account, name) = (one.key.clone(), name.to_owned());
-    button("right", t("进入", "Switch to account"), move |work| {
-        let (account, name) = (account.clone(), name.clone());
+    switch_to(t("进入", "Switch to account"), &one.key, name, "/".to_owned())
+}
+
+/// A button that switches to an account and opens one of its pages.
+pub fn switch_to(text: &'static str, account: &str, name: &str, page: String) -> AnyView {
+    let (account, name) = (account.to_owned(), name.to_owned());
+    button("right", text, move |work| {
+        let (account, name, page) = (account.clone(), name.clone(), page.clone());
         // An account that names no zone has the node's, which its document does not tell.
         work.run(get_policy().in_account(&account).send(), move |policy| {
             let zone = policy.rules.iter().find(|rule| rule.name == "zone");
             let zone = zone.and_then(|rule| rule.value.as_ref()?.as_str());
             session::act_in(&account, &name, zone.unwrap_or_default());
-            address::go("/");
+            address::go(&page);
         });
     })
 }

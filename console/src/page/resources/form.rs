@@ -10,7 +10,7 @@ use super::plan::{self, told};
 use super::{Resource, Written, extra, flow, yaml};
 use crate::address::{self, part};
 use crate::lang::t;
-use crate::part::{Load, Work, form, head, nothing, tabs};
+use crate::part::{Load, Work, form, head, nothing, tabs, unsaved};
 use crate::sheet::{self, Description, Sheet};
 
 /// An existing one: a change is shown before it is made.
@@ -28,7 +28,10 @@ pub fn view(kind: Kind, resource: Load<Resource>) -> AnyView {
             plan::ask(work, request, version, None, planned);
         };
         let form = if may {
-            form(work, fields.into_any(), t("预览并保存", "Review and save"), send)
+            unsaved(
+                RwSignal::new(false),
+                form(work, fields.into_any(), t("预览并保存", "Review and save"), send),
+            )
         } else {
             fields.into_any()
         };
@@ -45,9 +48,16 @@ pub fn new(kind: Kind) -> AnyView {
     let made = RwSignal::new(None::<Written>);
     // What was filled in so far: the other tab takes the form's place.
     let typed = StoredValue::new(json!({}));
+    let way_back = crate::page::setup::way_back();
+    let next = move |written: &Written| {
+        way_back.map_or_else(
+            || format!("/{}/{}", kind.path, part(&written.resource.key)),
+            str::to_owned,
+        )
+    };
     let done = move |written: Written| {
         if written.minted.is_empty() {
-            address::go(&format!("/{}/{}", kind.path, part(&written.resource.key)));
+            address::go(&next(&written));
         } else {
             made.set(Some(written));
         }
@@ -58,9 +68,10 @@ pub fn new(kind: Kind) -> AnyView {
         let hidden = hidden(kind, kind.mints);
         let sheet = Sheet::new(work, description, typed.get_value(), hidden, true);
         on_cleanup(move || typed.set_value(sheet.document()));
-        form(work, sheet.view(kind.schema), t("新建", "Create"), move |_| {
+        let form = form(work, sheet.view(kind.schema), t("新建", "Create"), move |_| {
             work.run(kind.create(&sheet.document()).send(), done);
-        })
+        });
+        unsaved(RwSignal::new(false), form)
     };
     // What the platform names has no name that a file could say.
     let ways = move || {
@@ -77,7 +88,7 @@ pub fn new(kind: Kind) -> AnyView {
     view! {
         {head(&title, kind.about, nothing())}
         {move || match made.get() {
-            Some(written) => told(&written, &format!("/{}/{}", kind.path, part(&written.resource.key))),
+            Some(written) => told(&written, &next(&written)),
             None => ways(),
         }}
     }

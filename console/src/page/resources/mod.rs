@@ -21,9 +21,10 @@ use crate::part::{
     Column, Tone, badge, button, column, column_with, confirm, copy, cursor, empty, head, id, link,
     listing, load, nothing, tabs, toast,
 };
-use crate::sheet::value_word;
+use crate::sheet::{self, value_word};
 use crate::{address, session, time};
 
+pub use extra::switch_to;
 use kinds::{Kind, kind};
 
 /// A resource, whatever its kind.
@@ -113,8 +114,11 @@ impl Kind {
 
     /// Whether the reader may give, take away and take over: numbers are lent by the operator.
     fn may_give(self) -> bool {
-        let is_lent = matches!(self.path, "caller-ids" | "inbound-numbers");
-        self.may_change() && (!is_lent || session::is_operator())
+        self.may_change() && (!self.is_lent() || session::is_operator())
+    }
+
+    fn is_lent(self) -> bool {
+        matches!(self.path, "caller-ids" | "inbound-numbers")
     }
 
     /// The same for making and deleting: users are invited and recordings uploaded, on pages of their own.
@@ -134,7 +138,15 @@ pub fn page(path: &str) -> Option<AnyView> {
         }
         link(&format!("/{}/~new", kind.path), "plus", t("新建", "New"))
     };
-    let none = move || empty(t("暂无数据", "No items yet"), kind.about, make());
+    let next = match (kind.may_make(), kind.is_lent()) {
+        (true, _) => t("点击“新建”添加第一项。", "Select New to add the first one."),
+        (false, true) => t(
+            "号码由平台运营方分配。如需号码，请联系运营方。",
+            "The platform operator assigns numbers. Contact your operator to get one.",
+        ),
+        (false, false) => "",
+    };
+    let none = move || empty(t("暂无数据", "No items yet"), next, make());
     let rows = move |page: Resources| {
         let rows = page.resources.into_iter().map(|one| (kind.path, one));
         (rows.collect::<Vec<_>>(), page.next_cursor)
@@ -162,7 +174,14 @@ fn columns(kind: Kind) -> Vec<Column<(&'static str, Resource)>> {
         })];
     columns.extend(kind.shown.iter().map(|(field, zh, en)| {
         column_with(t(zh, en), "brief", move |(_, one): &(&'static str, Resource)| {
-            brief(one.document.get(*field)).into_any()
+            let default = sheet::default(kind.schema, field);
+            let is_word = matches!(*field, "status" | "strategy" | "phone" | "role");
+            match one.document.get(*field) {
+                None if !default.is_empty() => value_word(default).to_owned(),
+                Some(Value::String(word)) if is_word => value_word(word).to_owned(),
+                value => brief(value),
+            }
+            .into_any()
         })
     }));
     columns.push(column(t("管理方式", "Managed by"), "", |(_, one)| owner(&one.owner)));
@@ -178,7 +197,7 @@ fn columns(kind: Kind) -> Vec<Column<(&'static str, Resource)>> {
 fn brief(value: Option<&Value>) -> String {
     match value {
         None | Some(Value::Null) => "—".to_owned(),
-        Some(Value::String(text)) => value_word(text).to_owned(),
+        Some(Value::String(text)) => text.clone(),
         Some(Value::Array(items)) => {
             let items: Vec<String> = items.iter().map(|item| brief(Some(item))).collect();
             items.join(t("、", ", "))

@@ -8,7 +8,7 @@ use super::plan;
 use super::{Resource, Written};
 use crate::api::Raw;
 use crate::lang::t;
-use crate::part::{Load, Values, Work, area, form, save, toast, trouble, waiting};
+use crate::part::{Load, Values, Work, area, form, save, toast, trouble, unsaved, waiting};
 use crate::session;
 
 pub fn view(kind: Kind, key: String, resource: Load<Resource>) -> AnyView {
@@ -46,7 +46,7 @@ fn editor(kind: Kind, key: &str, resource: Load<Resource>, text: &str) -> AnyVie
     };
     let may = resource.get_untracked().is_some_and(|one| kind.may_change_one(&one));
     let inside = if may {
-        form(work, fields, t("预览并保存", "Review and save"), send)
+        unsaved(RwSignal::new(false), form(work, fields, t("预览并保存", "Review and save"), send))
     } else {
         crate::part::code(text)
     };
@@ -67,7 +67,7 @@ pub fn new(kind: Kind, done: impl Fn(Written) + Copy + 'static) -> AnyView {
         "You can also paste the YAML of an existing item and change its name.",
     );
     let field = area("yaml", t("文件", "File"), 16).value(&empty).hint(hint).required();
-    form(work, field.view(Some(work)), t("新建", "Create"), move |values: Values| {
+    let form = form(work, field.view(Some(work)), t("新建", "Create"), move |values: Values| {
         let yaml = values.exact("yaml").replace("\r\n", "\n");
         let Some(name) = named(&yaml, &list, kind.named_by) else {
             let missing = t("缺少字段：", "Missing field: ");
@@ -75,7 +75,8 @@ pub fn new(kind: Kind, done: impl Fn(Written) + Copy + 'static) -> AnyView {
         };
         let request = kind.at::<Written>("PUT", &name, "").header("If-None-Match", "*");
         work.run(request.body(&yaml.as_str().into(), "application/yaml").send(), done);
-    })
+    });
+    unsaved(RwSignal::new(false), form)
 }
 
 /// In which list of a file such resources stand, and a file that has one without a name yet.

@@ -81,7 +81,10 @@ pub fn page() -> AnyView {
         }
         desk(what, known(applications, numbers.get()), made)
     };
-    view! { {top(inbox(applications))}{applications.show(inside)} }.into_any()
+    let back =
+        super::setup::way_back().map(|to| link(to, "left", t("返回初始设置", "Back to setup")));
+    let actions = view! { {back}{inbox(applications)} };
+    view! { {top(actions.into_any())}{applications.show(inside)} }.into_any()
 }
 
 /// The way here, for whoever may make calls.
@@ -96,7 +99,10 @@ fn desk(what: Memo<What>, known: Known, made: Made) -> AnyView {
     let hotline = Memo::new(move |_| demo.get().filter(|_| asks_inbound.get()));
     let form = move || match hotline.get() {
         Some(demo) => inbound::view(&demo, made),
-        None => wish::view(what.get(), &known, made),
+        None => {
+            let (what, known) = (what.get(), known.clone());
+            crate::sheet::described(move |description| wish::view(what, &known, made, description))
+        }
     };
     let chosen = Signal::derive(move || hotline.read().is_none().then(|| what.get()));
     view! {

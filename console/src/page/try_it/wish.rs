@@ -1,15 +1,19 @@
 //! The form of a call that is tried.
 
-use leptos::prelude::*;
+use std::sync::Arc;
 
-use crate::api::operations::{create_conversation, create_voice_captcha, create_voice_notice};
-use crate::api::types::{
-    CaptchaRequest, Click2Call, ContentType, NewConversation, NoticeContent, NoticeRequest,
-};
+use leptos::prelude::*;
+use serde_json::{Value, json};
+use wasm_bindgen::JsCast as _;
+
+use crate::api::Request;
+use crate::api::operations::{create_conversation, create_voice_captcha};
+use crate::api::types::{CaptchaRequest, Click2Call, NewConversation};
 use crate::lang::t;
 use crate::look::recall;
 use crate::part::{Field, Values, Work, choice, form, text};
 use crate::session;
+use crate::sheet::{Description, Sheet};
 
 use super::outcome::{Made, of_click, of_voice};
 use super::{Known, What};
@@ -19,8 +23,12 @@ pub fn application_kept_as() -> String {
     format!("yunling.application {}", session::account().unwrap_or_default())
 }
 
-pub fn view(what: What, known: &Known, made: Made) -> AnyView {
+pub fn view(what: What, known: &Known, made: Made, description: Arc<Description>) -> AnyView {
     let work = Work::new();
+    // The audio pickers list the files of the document's application.
+    let appid = known.applications.first().map(|(sid, _)| sid);
+    let message = json!({ "appid": appid, "contents": [{ "type": "digits", "content": "123" }] });
+    let message = Sheet::new(work, description, message, "", true);
     let application = application(known);
     let usual = ("", t("应用默认号码", "Application default"));
     let numbers: Vec<(&str, &str)> = std::iter::once(usual)
@@ -31,22 +39,6 @@ pub fn view(what: What, known: &Known, made: Made) -> AnyView {
     let fields: Vec<Field> = match what {
         What::Notice => vec![
             number("to", t("被叫号码", "Callee")).hint(if known.is_dev { digits() } else { "" }),
-            choice(
-                "type",
-                t("内容类型", "Message type"),
-                &[
-                    ("digits", t("逐位播报", "Digits")),
-                    ("number", t("数值", "Number")),
-                    ("money", t("金额", "Amount")),
-                    ("time", t("日期和时间", "Date and time")),
-                    ("voice", t("语音文件", "Audio file")),
-                ],
-            )
-            .required(),
-            text("content", t("播报内容", "Message")).value("123").required().hint(t(
-                "例如 123、2.14、2013-07-30 或 prompt1.wav。",
-                "For example 123, 2.14, 2013-07-30 or prompt1.wav.",
-            )),
             text("finishkey", t("确认键", "Confirmation key")).value("1"),
             application,
             from,
@@ -73,7 +65,8 @@ pub fn view(what: What, known: &Known, made: Made) -> AnyView {
         let appid = values.text("appid");
         match what {
             What::Notice => {
-                made.by(work, appid, create_voice_notice(&account, &notice(&values)), of_voice);
+                let request = Request::to("POST", &format!("/Accounts/{account}/VoiceNotices"));
+                made.by(work, appid, request.json(&notice(&values, message)), of_voice);
             }
             What::Captcha => {
                 made.by(work, appid, create_voice_captcha(&account, &captcha(&values)), of_voice);
@@ -84,8 +77,19 @@ pub fn view(what: What, known: &Known, made: Made) -> AnyView {
             }
         }
     };
-    let fields = fields.into_iter().map(|field| field.view(Some(work))).collect_view().into_any();
-    form(work, fields, t("拨打", "Call"), send)
+    let mut fields: Vec<AnyView> = fields.into_iter().map(|field| field.view(Some(work))).collect();
+    if what == What::Notice {
+        fields.insert(1, message.view_fields("NoticeRequest", "contents"));
+    }
+    let follow = move |event: web_sys::Event| {
+        let select =
+            event.target().and_then(|target| target.dyn_into::<web_sys::HtmlSelectElement>().ok());
+        if let Some(select) = select.filter(|select| select.name() == "appid") {
+            message.reshape(|document| document["appid"] = json!(select.value()));
+        }
+    };
+    view! { <div on:change=follow>{form(work, fields.into_any(), t("拨打", "Call"), send)}</div> }
+        .into_any()
 }
 
 /// For which application a call is made: chosen among those that there are. An agent sees none of them
@@ -115,22 +119,14 @@ fn digits() -> &'static str {
     )
 }
 
-fn notice(values: &Values) -> NoticeRequest {
-    let chosen = values.text("type");
-    let kind = ContentType::ALL
-        .iter()
-        .copied()
-        .find(|kind| kind.as_str() == chosen)
-        .unwrap_or(ContentType::Digits);
-    let content = NoticeContent { r#type: kind, content: values.text("content"), lang: None };
-    NoticeRequest {
-        appid: values.text("appid"),
-        from: values.some("from"),
-        to: values.text("to"),
-        contents: vec![content],
-        finishkey: values.some("finishkey"),
-        ..NoticeRequest::default()
+fn notice(values: &Values, message: Sheet) -> Value {
+    let mut notice = message.document();
+    for field in ["appid", "to", "from", "finishkey"] {
+        if let Some(text) = values.some(field) {
+            notice[field] = json!(text);
+        }
     }
+    notice
 }
 
 fn captcha(values: &Values) -> CaptchaRequest {

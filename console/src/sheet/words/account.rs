@@ -17,7 +17,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                 w("sid", "APPID", "APPID"),
-                w("name", "名称", "Name"),
+                w("name", "名称", "Name").needed(),
                 w("notice_url", "通知结果回调地址", "Result callback URL").how(URL),
                 w("cdr_url", "话单回调地址", "CDR callback URL").how(URL),
                 w("status_url", "状态回调地址", "Status callback URL").how(URL),
@@ -50,6 +50,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     ),
                     w("trunks", "线路", "Trunks")
                         .hint("按顺序尝试。", "Tried in this order.")
+                        .needed()
                         .how(How::Of("trunk-documents")),
                 ]
             }
@@ -110,7 +111,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 &[
                     w("sid", "AccountSid", "AccountSid"),
                     w("name", "名称", "Name"),
-                    w("zone", "时区", "Time zone").how(How::Like("Asia/Shanghai")),
+                    w("zone", "时区", "Time zone").how(How::Zone),
                     w("status", "状态", "Status"),
                     w("limits", "限额", "Limits"),
                     w("parent", "上级账号", "Parent account")

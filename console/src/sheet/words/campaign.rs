@@ -15,7 +15,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 w("times", "播放次数", "Play count").hint("1 到 3 次，默认 2 次。", "1 to 3. Default: 2."),
                 w("lang", "播报语言", "Language").how(LANGUAGES).rare(),
                 w("finishkey", "确认键", "Confirmation key").hint("被叫按此键表示确认。", "The key that the callee presses to confirm.").how(How::Like("1")),
-                w("finishvoice", "确认后播放的语音文件", "Audio after confirmation").how(How::Like("thanks.wav")).rare(),
+                w("finishvoice", "确认后播放的语音文件", "Audio after confirmation").how(How::Audio).rare(),
                 w("repeatkey", "重听键", "Replay key").how(How::Like("2")),
                 w("startsAt", "开始时间", "Start time").how(How::Moment),
                 w("endsAt", "截止时间", "End time").how(How::Moment),
@@ -27,7 +27,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 w("retries", "重拨", "Retries").hint("每种结果各一条规则。", "One rule per call result."),
                 w("caps", "每个号码的呼叫上限", "Call limit per number").hint("账号内所有外呼任务合计。", "Counted across all campaigns in the account."),
                 w("callerIds", "显示号码", "Caller IDs").hint("默认使用应用的第一个显示号码。", "Default: the application's first caller ID."),
-                w("zone", "时区", "Time zone").hint("无法根据被叫号码判断时区时使用。", "Used when the callee's number does not indicate a time zone.").how(How::Like("Asia/Shanghai")).rare(),
+                w("zone", "时区", "Time zone").hint("无法根据被叫号码判断时区时使用。", "Used when the callee's number does not indicate a time zone.").how(How::Zone).rare(),
                 w("zones", "按号段指定时区", "Time zones by prefix").rare(),
                 w("cron", "定期重复", "Recurrence (cron)").hint("分 时 日 月 周，例如 0 9 * * 1 表示每周一 09:00。", "Minute, hour, day, month, weekday: 0 9 * * 1 is 09:00 every Monday.").rare(),
                 w("userdata", "用户数据", "User data").hint("随结果回调返回。", "Returned in result callbacks.").rare(),
@@ -36,11 +36,27 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             ]
             }
         }
-        "CampaignContent" => {
+        "NoticeRequest" | "BatchNoticeRequest" => {
+            const {
+                &[
+                    w("appid", "应用", "Application").how(How::Of("applications")),
+                    w("from", "显示号码", "Caller ID").how(How::Of("caller-ids")),
+                    w("contents", "播报内容", "Message"),
+                    w("times", "播放次数", "Play count"),
+                    w("finishkey", "确认键", "Confirmation key").how(How::Like("1")),
+                    w("repeatkey", "重听键", "Replay key").how(How::Like("2")),
+                    w("finishvoice", "确认后播放的语音文件", "Audio after confirmation")
+                        .how(How::Audio)
+                        .rare(),
+                    w("userdata", "用户数据", "User data").rare(),
+                ]
+            }
+        }
+        "CampaignContent" | "NoticeContent" => {
             const {
                 &[
                     w("type", "类型", "Type").how(CONTENTS),
-                    w("content", "内容", "Content").how(How::Like("prompt1.wav, {amount}")),
+                    w("content", "内容", "Content").how(How::Audio),
                     w("lang", "语言", "Language").how(LANGUAGES),
                 ]
             }
@@ -69,7 +85,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                     w("numbers", "号码", "Numbers").how(How::Of("caller-ids")),
-                    w("pool", "号码池", "Caller ID pool").how(How::Of("caller-id-pools")),
+                    w("pool", "号码池", "Caller ID pool").hint("保存时复制号码池的号码和规则，其余各项请留空。", "Its numbers and rules are copied on saving. Leave the other fields empty.").how(How::Of("caller-id-pools")),
                     w("rotate", "轮换使用", "Rotate numbers"),
                     w("sticky", "同一被叫固定显示", "Sticky caller ID"),
                     w("localPresence", "优先使用被叫归属地号码", "Local presence"),
@@ -90,7 +106,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
             const {
                 &[
                     w("prefix", "号码前缀", "Prefix").how(How::Like("0991")),
-                    w("zone", "时区", "Time zone").how(How::Like("Asia/Urumqi")),
+                    w("zone", "时区", "Time zone").how(How::Zone),
                 ]
             }
         }

@@ -108,7 +108,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 &[
                     w("name", "标识", "Name"),
                     w("title", "名称", "Display name"),
-                    w("zone", "时区", "Time zone").how(How::Like("Asia/Shanghai")),
+                    w("zone", "时区", "Time zone").how(How::Zone),
                     w("hours", "每周工作时段", "Weekly hours")
                         .hint("未设置时段的日期视为休息。", "Days without hours are closed."),
                     w("special_days", "节假日和调休", "Special days"),

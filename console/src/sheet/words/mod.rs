@@ -3,10 +3,13 @@
 mod account;
 mod campaign;
 mod centre;
+mod defaults;
 mod flow;
 mod platform;
 
 use crate::lang::t;
+
+pub use defaults::default;
 
 /// A field's words.
 pub struct Word {
@@ -20,6 +23,8 @@ pub struct Word {
     pub is_rare: bool,
     /// Whether it counts only while there is no such document yet.
     pub is_first: bool,
+    /// Whether the console requires it although the API does not.
+    pub is_needed: bool,
 }
 
 /// How a field is filled in, where its schema does not say enough.
@@ -33,6 +38,8 @@ pub enum How {
     /// `HH:MM`
     Time,
     Date,
+    /// An IANA time zone.
+    Zone,
     /// An instant.
     Moment,
     /// Days of the week.
@@ -48,7 +55,16 @@ pub enum How {
 }
 
 const fn w(field: &'static str, zh: &'static str, en: &'static str) -> Word {
-    Word { field, zh, en, hint: ("", ""), how: How::Usual, is_rare: false, is_first: false }
+    Word {
+        field,
+        zh,
+        en,
+        hint: ("", ""),
+        how: How::Usual,
+        is_rare: false,
+        is_first: false,
+        is_needed: false,
+    }
 }
 
 impl Word {
@@ -62,6 +78,10 @@ impl Word {
 
     const fn rare(self) -> Self {
         Self { is_rare: true, ..self }
+    }
+
+    const fn needed(self) -> Self {
+        Self { is_needed: true, ..self }
     }
 
     const fn first(self) -> Self {
@@ -114,7 +134,7 @@ pub fn content(kind: &str) -> &str {
     among(CONTENTS, kind)
 }
 
-fn among(known: How, value: &str) -> &str {
+pub fn among(known: How, value: &str) -> &str {
     let How::Among(known) = known else { return value };
     known.iter().find(|(name, ..)| *name == value).map_or(value, |(_, zh, en)| t(zh, en))
 }
@@ -153,6 +173,19 @@ pub fn value(value: &str) -> &str {
         "toll_free800" => t("800 号码", "800 numbers"),
         "short" => t("短号", "Short codes"),
         "foreign" => t("国际号码", "International"),
+        "national" => t("国内格式", "National"),
+        "e164" => t("E.164（+86…）", "E.164 (+86…)"),
+        "off" => t("关闭", "Off"),
+        "optional" => t("优先使用", "If available"),
+        "supported" => t("对端要求时使用", "On request"),
+        "required" => t("必须使用", "Required"),
+        "none" => t("仅 From", "From only"),
+        "p_asserted_identity" => "P-Asserted-Identity",
+        "remote_party_id" => "Remote-Party-ID",
+        "pcma" => "PCMA",
+        "pcmu" => "PCMU",
+        "us" => t("本端", "This server"),
+        "peer" => t("对端", "The peer"),
         other => among(account::ROLES, other),
     }
 }

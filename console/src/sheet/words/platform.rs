@@ -13,16 +13,8 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     w("enabled", "启用", "Enabled"),
                     w("max_calls", "最大并发数", "Max concurrent calls"),
                     w("max_cps", "每秒呼叫上限（CPS）", "CPS limit"),
-                    w("number_format", "号码格式", "Number format")
-                        .hint(
-                            "national、e164 或 {\"prefix\": \"9\"}。",
-                            "national, e164 or {\"prefix\": \"9\"}.",
-                        )
-                        .how(How::Like("national")),
-                    w("caller_format", "主叫号码格式", "Caller ID format")
-                        .hint("取值同号码格式。", "Takes the same values as the number format.")
-                        .how(How::Like("national"))
-                        .rare(),
+                    w("number_format", "号码格式", "Number format"),
+                    w("caller_format", "主叫号码格式", "Caller ID format").rare(),
                     w("home_area", "本地区号", "Local area code")
                         .hint(
                             "呼叫外地手机时加拨 0。",
@@ -61,11 +53,19 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                         .rare(),
                     w("relatch", "跟随媒体源地址变化", "Follow a changed media source").rare(),
                     w("srtp", "媒体加密（SRTP）", "Media encryption (SRTP)").rare(),
-                    w("session_timer", "会话定时器", "Session timer")
-                        .hint("off 或 {\"interval_s\": 1800}。", "off or {\"interval_s\": 1800}.")
-                        .rare(),
+                    w("session_timer", "会话定时器", "Session timer").rare(),
                     w("reliable", "可靠临时响应", "Reliable provisional responses").rare(),
                     w("tls", "受信任的证书", "Trusted certificates").rare(),
+                ]
+            }
+        }
+        "DialPrefix" => const { &[w("prefix", "拨号前缀", "Dial prefix").how(How::Like("9"))] },
+        "SessionIntervalsDocument" => {
+            const {
+                &[
+                    w("interval_s", "会话间隔（秒）", "Session interval (seconds)"),
+                    w("min_s", "最小会话间隔（秒）", "Min interval (seconds)"),
+                    w("refresher", "刷新方", "Refresher"),
                 ]
             }
         }

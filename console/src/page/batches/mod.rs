@@ -1,4 +1,6 @@
-//! Batches: one notice to many numbers, sent through the API.
+//! Batches: one notice to many numbers.
+
+mod new;
 
 use leptos::prelude::*;
 
@@ -12,24 +14,28 @@ use crate::part::{
 };
 use crate::{session, time};
 
+pub use new::page as new;
+
 pub fn page() -> AnyView {
     let found = load(|| list_batches().with("limit", "50").with("cursor", &cursor())).every(5);
-    let none = || {
+    let make = || {
+        let link = || link("/batches/~new", "plus", t("新建批量通知", "New batch"));
+        session::may("notices:send").then(link).into_any()
+    };
+    let none = move || {
         empty(
             t("还没有批量通知", "No batches yet"),
             t(
-                "通过 BatchVoiceNotices 接口提交的批量通知会显示在这里。",
-                "Batches submitted through BatchVoiceNotices appear here.",
+                "在这里新建，或通过 BatchVoiceNotices 接口提交。",
+                "Create one here, or submit one through BatchVoiceNotices.",
             ),
-            link("/campaigns", "campaign", t("改用外呼任务", "Create a campaign instead")),
+            make(),
         )
     };
-    let about = t(
-        "通过接口向多个号码发送的语音通知。",
-        "Voice notifications sent to multiple numbers through the API.",
-    );
+    let about =
+        t("向多个号码发送的相同语音通知。", "The same voice notification, sent to many numbers.");
     view! {
-        {head(t("批量通知", "Batches"), about, nothing())}
+        {head(t("批量通知", "Batches"), about, make())}
         {listing(found, |page| (page.batches, page.next_cursor), columns, Some(|one| format!("/batches/{}", one.request_id)), none)}
     }
     .into_any()
