@@ -34,6 +34,9 @@ http:
   # The server's public URL, used as the base of links. Default: http:// and `listen`.
   # It may end in a path, such as https://example.com/voice.
   # public_url: "https://voice.example.com"
+  # How the other nodes of a cluster reach `listen`. Default: the address of `listen`, or, if that is
+  # a wildcard, the address from which this machine reaches the database.
+  # node_url: "http://10.0.0.11:8080"
   # A separate address for /metrics, which `listen` then does not serve. It also answers /healthz.
   # Default: none.
   # metrics_listen: "127.0.0.1:9464"
@@ -164,7 +167,7 @@ calls:
   #   workdays: ["2026-09-20", "2026-10-10"]
   # How long to wait for active calls to end after SIGTERM, in seconds.
   drain_s: 30
-  # Whether this node runs queues and agents. In a cluster, leave it on for one node only.
+  # Whether this node may run queues and agents. A cluster assigns each account to one such node.
   contact_centre: true
   # Area codes by mobile prefix, for trunks with `home_area`. They override the built-in table.
   # mobile_areas: { "1921000": "010" }

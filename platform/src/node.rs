@@ -1,7 +1,7 @@
 //! A node: the parts of a running process, started in the order in which they need each other and
 //! stopped in the reverse.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -9,13 +9,9 @@ use anyhow::Context as _;
 use metrics_exporter_prometheus::PrometheusHandle;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use yunling_app::auth::Operator;
-use yunling_app::config::documents;
 use yunling_app::config::settings::{Settings, SipTransport};
 use yunling_app::ports::Clock as _;
-use yunling_app::provisioning::apply;
-use yunling_app::provisioning::apply::ApplyError;
-use yunling_app::recordings::{self, Found};
+use yunling_app::recordings;
 use yunling_app::secrets::Keyring;
 use yunling_app::{App, Parts, batches, campaigns, mail, request_log};
 use yunling_assets::Packs;
@@ -29,14 +25,15 @@ use yunling_switch::{
 use yunling_switch_contract::Transport;
 use yunling_workers::Workers;
 
-use crate::calls::{Calls, EventRouter};
+use crate::calls::{Calls, EventRouter, settle_recordings};
 use crate::clock::{SystemClock, SystemRandom};
-use crate::http;
+use crate::cluster::{self, Cluster, Profile};
 use crate::object_store::S3;
 use crate::ports::{Minting, Pokes, Watchers};
 use crate::roles::Roles;
 use crate::smtp::Smtp;
 use crate::telemetry::prometheus;
+use crate::{http, start_resources};
 
 /// How long the node number is held without being renewed.
 const NODE_LEASE_MS: i64 = 30_000;
@@ -62,6 +59,8 @@ pub(crate) struct Node {
     routes: Option<Arc<EventRouter>>,
     /// The contact centre, with the `calls` role.
     pub(crate) hub: Option<Arc<crate::calls::Hub>>,
+    /// On PostgreSQL.
+    pub(crate) cluster: Option<Arc<Cluster>>,
     pokes: Pokes,
     calls: Option<Calls>,
     workers: Option<Workers>,
@@ -98,7 +97,8 @@ impl Node {
         lease.introduce(&roles.to_string(), env!("CARGO_PKG_VERSION"), now).await?;
         let lease = Arc::new(lease);
         let mint = Arc::new(IdMint::open(&store, number, settings.zone.0, now).await?);
-        let pokes = Pokes::on(&store, roles);
+        let draining = CancellationToken::new();
+        let pokes = Pokes::on(&store, roles, draining.clone());
         let watchers = Watchers::default();
         let app = App::assemble(Parts {
             store,
@@ -113,7 +113,9 @@ impl Node {
         })
         .await
         .context("the node cannot be assembled")?;
-        apply_resources(&app, &app.settings().resources.clone()).await?;
+        start_resources::apply(&app).await?;
+        let cluster =
+            Cluster::join(&app, now, roles.calls).await.context("cannot join the cluster")?;
         batches::submit::discard_unready(&app)
             .await
             .context("the database does not let go of half a batch")?;
@@ -135,17 +137,19 @@ impl Node {
             switch: None,
             routes: None,
             hub: None,
+            cluster,
             pokes,
             calls: None,
             workers: None,
             lease,
-            draining: CancellationToken::new(),
+            draining,
             lost: CancellationToken::new(),
             stopping,
             chores: TaskTracker::new(),
         };
         if roles.calls {
-            settle_recordings(&node.app).await?;
+            // Before the engine starts: nothing else tells a live recording from a dead one.
+            settle_recordings(&node.app, &number.to_string()).await?;
             node.start_switch(sip_key).await?;
         }
         if roles.workers {
@@ -158,6 +162,9 @@ impl Node {
         node.start_chores(mint);
         node.start_upkeep();
         node.start_chore(node.pokes.clone().exchange());
+        if let Some(cluster) = node.cluster.clone() {
+            node.start_chore(cluster.watch());
+        }
         node.start_chore(request_log::keep(node.app.clone()));
         node.start_chore(mail::keep(node.app.clone()));
         if roles.calls {
@@ -177,16 +184,18 @@ impl Node {
     async fn start_switch(&mut self, sip_key: [u8; 32]) -> anyhow::Result<()> {
         let routes = Arc::new(EventRouter::default());
         routes.gather(Arc::clone(self.app.sip_traces()));
-        self.hub = Some(Arc::clone(routes.hub(&self.app)));
+        let hub = self.hub.insert(Arc::clone(routes.hub(&self.app)));
+        if let Some(cluster) = self.cluster.clone() {
+            hub.join(cluster);
+        }
         let config = switch_config(self.app.settings(), sip_key)?;
         self.switch = Some(Switch::start(config, Arc::clone(&routes) as _).await?);
         self.routes = Some(routes);
         Ok(())
     }
 
-    /// Begins to recover and to dial. To be called last: whatever else may fail at the start has
-    /// not, so nobody is rung by a process that is about to leave.
-    pub(crate) fn begin(&mut self) {
+    /// Starts recovery and dialling. Call it last, so that a start that fails has dialled nobody.
+    pub(crate) async fn begin(&mut self) {
         if let (Some(switch), Some(routes)) = (&self.switch, self.routes.take()) {
             self.calls = Some(Calls::start(
                 self.app.clone(),
@@ -195,6 +204,15 @@ impl Node {
                 self.app.settings().node.0,
                 Arc::clone(&self.pokes.dispatcher),
             ));
+        }
+        self.publish(|profile| profile.is_ready = true).await;
+    }
+
+    /// Changes this node's profile. If the database is unavailable, a later refresh publishes it.
+    async fn publish(&self, change: impl FnOnce(&mut Profile)) {
+        if let Some(cluster) = &self.cluster {
+            cluster.describe(change);
+            let _ = tokio::time::timeout(cluster::NOTICE, cluster.refresh()).await;
         }
     }
 
@@ -251,9 +269,17 @@ impl Node {
     pub(crate) async fn stop(self, server: Option<http::Server>) {
         let patience = Duration::from_secs(u64::from(self.app.settings().calls.drain_s));
         self.draining.cancel();
+        self.publish(|profile| profile.is_draining = true).await;
+        if let Some(calls) = &self.calls {
+            calls.hand_over().await;
+        }
         self.app.begin_to_drain();
         if let Some(calls) = self.calls {
             calls.drain(patience).await;
+        }
+        if self.app.nodes().is_some_and(|nodes| nodes.has_peers()) {
+            // The other nodes forward to this one until they have read that it is gone.
+            tokio::time::sleep(cluster::NOTICE).await;
         }
         if let Some(server) = server {
             server.stop().await;
@@ -275,51 +301,6 @@ impl Node {
         if let Err(error) = self.app.store().clone().close().await {
             tracing::warn!(%error, "the database was not closed in order");
         }
-    }
-}
-
-/// Makes whole and publishes what an earlier process was recording. Before the engine starts: nothing
-/// else tells a recording that runs from one that does not.
-async fn settle_recordings(app: &App) -> anyhow::Result<()> {
-    let folder = app.settings().recordings.folder().join(app.settings().node.0.to_string());
-    let mended = tokio::task::spawn_blocking(move || yunling_switch::repair(&folder))
-        .await
-        .context("recordings: what a crash left cannot be looked at")?
-        .with_context(|| {
-            format!(
-                "recordings.folder {}: cannot be read",
-                app.settings().recordings.folder().display()
-            )
-        })?;
-    let found: Vec<_> = mended
-        .into_iter()
-        .map(|one| Found { path: one.path, duration_ms: one.duration_ms, octets: one.octets })
-        .collect();
-    recordings::settle(app, &found)
-        .await
-        .context("recordings: what a crash left is not settled")?;
-    Ok(())
-}
-
-/// Applies the documents that the settings name, as the process itself.
-async fn apply_resources(app: &App, files: &[PathBuf]) -> anyhow::Result<()> {
-    if files.is_empty() {
-        return Ok(());
-    }
-    let documents = documents::load(files)?;
-    let operator = Operator::proven("start");
-    match apply::apply(app, &operator, &documents, apply::Options::default()).await {
-        Ok(report) => {
-            if !report.plan.is_empty() {
-                tracing::info!("resources applied:\n{report}");
-            }
-            if let Some(file) = report.keep_minted(&app.settings().data_dir)? {
-                tracing::warn!(file = %file.display(), "secrets were minted: read them there, then delete the file");
-            }
-            Ok(())
-        }
-        Err(ApplyError::Problems(plan)) => anyhow::bail!("resources: not applied\n{plan}"),
-        Err(error) => Err(error).context("resources: not applied"),
     }
 }
 

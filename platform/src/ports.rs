@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use tokio::sync::{Notify, broadcast};
+use tokio_util::sync::CancellationToken;
 use yunling_app::ports::{Clock, Events, Ids, Poke};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ConversationId, IdKind};
@@ -24,13 +25,15 @@ pub(crate) struct Pokes {
     pub(crate) deliveries: Arc<Notify>,
     /// Other nodes, where the database is a server's, and what this one does itself.
     others: Option<(Arc<OtherNodes>, Roles)>,
+    /// Cancelled when this node stops claiming calls.
+    draining: CancellationToken,
 }
 
 impl Pokes {
     /// For a node with these roles on this database.
-    pub(crate) fn on(store: &Store, roles: Roles) -> Self {
+    pub(crate) fn on(store: &Store, roles: Roles, draining: CancellationToken) -> Self {
         let others = OtherNodes::on(store).map(|others| (Arc::new(others), roles));
-        Self { others, ..Self::default() }
+        Self { others, draining, ..Self::default() }
     }
 
     /// Pokes other nodes and is poked by them, for as long as this one lives. Ends at once where there is no
@@ -53,6 +56,10 @@ impl Pokes {
     fn poke(&self, sleeper: Sleeper) {
         match &self.others {
             Some((others, roles)) if !roles.has(sleeper) => others.poke(sleeper),
+            Some((others, _)) if self.draining.is_cancelled() => {
+                others.poke(sleeper);
+                self.here(sleeper).notify_one();
+            }
             _ => self.here(sleeper).notify_one(),
         }
     }

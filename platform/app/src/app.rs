@@ -12,7 +12,7 @@ use crate::conversations::sip_trace::SipTraces;
 use crate::jobs::RunningJobs;
 use crate::mail::MailOutbox;
 use crate::media::import::ImportRoom;
-use crate::ports::Centre;
+use crate::ports::{Centre, Nodes};
 use crate::ports::{Clock, Conversations, Events, Ids, Mailer, Objects, Poke, Random};
 use crate::recordings::RecordingContext;
 use crate::request_log::RequestLog;
@@ -100,6 +100,7 @@ struct Inner {
     sip_traces: Arc<SipTraces>,
     conversations: OnceLock<Arc<dyn Conversations>>,
     centre: OnceLock<Arc<dyn Centre>>,
+    nodes: OnceLock<Arc<dyn Nodes>>,
     recordings: RecordingContext,
     exports: ExportContext,
     jobs: RunningJobs,
@@ -143,6 +144,7 @@ impl App {
             sip_traces,
             conversations: OnceLock::new(),
             centre: OnceLock::new(),
+            nodes: OnceLock::new(),
             recordings: RecordingContext::default(),
             exports: ExportContext::default(),
             jobs: RunningJobs::default(),
@@ -160,12 +162,12 @@ impl App {
         Ok(app)
     }
 
-    /// Whether this node takes requests for calls.
+    /// Whether this node takes requests for calls. A draining node stores them for another node.
     ///
     /// # Errors
     /// `SHUTTING_DOWN`, with the time after which the node is likely to be back.
     pub(crate) fn takes_requests(&self) -> Result<(), AppError> {
-        if self.is_draining() {
+        if self.is_draining() && self.nodes().and_then(|nodes| nodes.dialler()).is_none() {
             return Err(AppError::new(SHUTTING_DOWN).retry_after(DRAIN_RETRY_S));
         }
         Ok(())
@@ -432,6 +434,16 @@ impl App {
     /// Connects the contact centre of this process's `calls` role.
     pub fn set_centre(&self, centre: Arc<dyn Centre>) {
         let _ = self.0.centre.set(centre);
+    }
+
+    /// Connects the other nodes of a cluster.
+    pub fn set_nodes(&self, nodes: Arc<dyn Nodes>) {
+        let _ = self.0.nodes.set(nodes);
+    }
+
+    /// Absent on SQLite.
+    pub fn nodes(&self) -> Option<&dyn Nodes> {
+        self.0.nodes.get().map(|nodes| &**nodes)
     }
 
     /// Absent in a process without the `calls` role.

@@ -38,6 +38,7 @@ mod background;
 mod error;
 #[cfg(test)]
 mod fakes;
+mod forwarding;
 #[cfg(test)]
 mod fuzzing;
 

@@ -19,6 +19,7 @@ use yunling_domain::event::ConversationEvent;
 use yunling_domain::{
     AccountId, ApplicationId, CallId, ConversationId, ErrorCode, IdKind, Micros, RequestId,
 };
+use yunling_store::StoreError;
 use yunling_store::centre::queue_calls::QueueCall;
 
 /// The one source of time.
@@ -280,8 +281,38 @@ pub struct AgentRef {
     pub number: Name,
 }
 
+/// A pending result that depends on the database or another node.
+pub type Pending<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
+
+/// The other nodes of a cluster. Absent on SQLite.
+pub trait Nodes: Send + Sync + 'static {
+    /// Whether any other node is running.
+    fn has_peers(&self) -> bool;
+    /// Has the current HTTP request answered by a node. Returns false if that is not possible.
+    fn forward(&self, node: &str) -> bool;
+    /// Another node that takes new calls.
+    fn dialler(&self) -> Option<String>;
+    /// Whether another node's operator token has this SHA-256.
+    fn knows_operator_token(&self, digest: &[u8]) -> bool;
+    /// The node that runs an account's contact centre, or holds one of its agents.
+    fn centre_node<'a>(
+        &'a self,
+        account: &'a AccountId,
+        agent: Option<&'a str>,
+    ) -> Pending<'a, Result<Option<String>, StoreError>>;
+    /// The events so far of a conversation that runs on a node.
+    fn story<'a>(
+        &'a self,
+        node: &'a str,
+        account: &'a AccountId,
+        conversation: &'a ConversationId,
+    ) -> Pending<'a, Option<Vec<ConversationEvent>>>;
+}
+
 /// The live agents and queues of this node.
 pub trait Centre: Send + Sync + 'static {
+    /// Loads an account's state, if the cluster has just assigned the account to this node.
+    fn adopt<'a>(&'a self, account: &'a AccountId) -> Pending<'a, Result<(), StoreError>>;
     /// Performs an authorised operation. `page` is the browser page that asks.
     fn operate<'a>(
         &'a self,
@@ -289,6 +320,8 @@ pub trait Centre: Send + Sync + 'static {
         page: Option<&'a str>,
         operation: Operation,
     ) -> Operating<'a>;
+    /// Whether this node takes an account's new queue calls.
+    fn runs(&self, account: &AccountId) -> bool;
     /// One agent's state.
     fn agent(&self, account: &AccountId, number: &str) -> Option<AgentView>;
     /// Every agent's state.

@@ -2,6 +2,9 @@
 //! trunk may have. Pure: the time is an argument. The dispatcher owns the gauges, takes a permit
 //! from every one concerned in one step, and gives it back when the call is over.
 
+mod lease;
+
+pub use self::lease::{Grant, Lease, Ledger, Shortage, Situation};
 use crate::Micros;
 
 const MICROS_PER_S: i64 = 1_000_000;
@@ -9,8 +12,6 @@ const MICROS_PER_S: i64 = 1_000_000;
 /// a dispatcher that wakes a little late catches up, and a trunk still sees hardly more than its
 /// rate in any second.
 const BURST_DIVISOR: u32 = 10;
-/// No node's part of the calls at once is less: a click needs them.
-const LEAST_CALLS: u32 = 2;
 
 /// What an account or a trunk may have; absent: without limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -35,50 +36,6 @@ impl Limits {
             limit.saturating_sub(kept).max(1)
         };
         Self { max_calls: self.max_calls.map(rest), max_cps: self.max_cps.map(rest) }
-    }
-}
-
-/// One of several nodes that dial side by side. Together they have what the limits say.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Part {
-    /// Which one it is, from 0; less than `of`.
-    pub place: u32,
-    /// How many there are, at least 1.
-    pub of: u32,
-}
-
-impl Part {
-    /// Of a node that dials alone.
-    pub const WHOLE: Self = Self { place: 0, of: 1 };
-
-    /// This node's part of the limits. All parts add up to them, but for one thing: nobody's is less than
-    /// two calls at once, which a click needs, or one a second, or what a node has claimed would wait there
-    /// in vain. So limits that leave less to each node are not kept.
-    #[must_use]
-    pub fn share(self, limits: Limits) -> Limits {
-        let up_to = |limit: u32, place: u32| {
-            let part = u64::from(limit) * u64::from(place) / u64::from(self.of.max(1));
-            u32::try_from(part).unwrap_or(limit)
-        };
-        let share = |limit: u32, least: u32| {
-            (up_to(limit, self.place + 1) - up_to(limit, self.place)).max(limit.min(least))
-        };
-        Limits {
-            max_calls: limits.max_calls.map(|limit| share(limit, LEAST_CALLS)),
-            max_cps: limits.max_cps.map(|limit| share(limit, 1)),
-        }
-    }
-
-    /// How many lines of this node's part the others hold, where they have `elsewhere` calls up: one that
-    /// dialled alone until now has more than its own. Where parts add up to more than the limit the others
-    /// might never leave any, so nobody waits for them.
-    pub fn held_by_others(self, limits: Limits, elsewhere: u32) -> u32 {
-        match limits.max_calls.zip(self.share(limits).max_calls) {
-            Some((limit, own)) if limit / LEAST_CALLS >= self.of => {
-                elsewhere.saturating_sub(limit.saturating_sub(own))
-            }
-            _ => 0,
-        }
     }
 }
 

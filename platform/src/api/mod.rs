@@ -71,6 +71,7 @@ pub(crate) fn mount(
         .with(fallback::AnswerFailures)
         .with(ctc::AllowPages)
         .with(soft_version::StripSoftVersion)
+        .around(crate::cluster::forward::middleware)
         .with(request_log::NoteRequests(app.clone()))
         .before(fresh_config::refresh)
         .data(app)

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use anyhow::{Context as _, bail};
 use aws_lc_rs::constant_time::verify_slices_are_equal;
 use aws_lc_rs::digest::{SHA256, digest};
+use yunling_app::App;
 use yunling_app::ports::Random;
 
 const FILE_NAME: &str = "operator.token";
@@ -53,6 +54,22 @@ impl OperatorToken {
 
     fn of(token: &str) -> Self {
         Self(digest(&SHA256, token.as_bytes()).as_ref().into())
+    }
+
+    /// A token that nothing matches, for a node without the `api` role.
+    pub(crate) fn none() -> Self {
+        Self(Arc::default())
+    }
+
+    /// Its SHA-256 in hex, by which the other nodes of a cluster accept it.
+    pub(crate) fn digest(&self) -> String {
+        hex::encode(&self.0)
+    }
+
+    /// Whether this is the token of another node of the cluster.
+    pub(super) fn is_of_another_node(app: &App, presented: &str) -> bool {
+        presented.starts_with(PREFIX)
+            && app.nodes().is_some_and(|nodes| nodes.knows_operator_token(&Self::of(presented).0))
     }
 
     /// Whether this is it; in constant time.

@@ -14,6 +14,7 @@ use yunling_app::request_log::Exchange;
 use yunling_app::secrets::Plain;
 
 use super::soft_version::is_published;
+use crate::cluster::forward::Forwarded;
 use crate::http::{RequestId, client_address};
 
 /// Notes every exchange of the interfaces.
@@ -41,6 +42,8 @@ impl<E: Endpoint> Endpoint for Noting<E> {
     async fn call(&self, mut request: Request) -> Result<Response> {
         let rule = self.app.settings().request_log;
         let is_ours = is_published(request.uri()) || request.uri().path().starts_with("/api/v1/");
+        // The node that received a forwarded request logs it.
+        let is_ours = is_ours && request.data::<Forwarded>().is_none();
         if !rule.is_kept() || !is_ours || request.method() == Method::OPTIONS {
             return self.inner.call(request).await.map(poem::IntoResponse::into_response);
         }

@@ -22,6 +22,7 @@ use yunling_domain::NodeNumber;
 use yunling_switch_contract::Engine;
 
 pub(crate) use centre::Hub;
+pub(crate) use cluster::recovery::settle_recordings;
 use cluster::{commands, limits, recovery, takeover};
 use context::CallContext;
 use dispatch::{admission, dispatcher, gate, halted};
@@ -54,7 +55,6 @@ pub(crate) struct Calls {
     keeping: sip_trace::Keeping,
     hub: Arc<Hub>,
     centre: tokio::task::JoinHandle<()>,
-    #[cfg(test)]
     context: Arc<CallContext>,
 }
 
@@ -109,11 +109,10 @@ impl Calls {
         let (stock_taken, ready) = tokio::sync::oneshot::channel();
         let commanded = Arc::clone(&context);
         let commands = tokio::spawn(async move { commands::watch(&commanded).await });
-        #[cfg(test)]
         let shared = Arc::clone(&context);
         let centre = tokio::spawn(Hub::run(Arc::clone(&context)));
         let takeover = tokio::spawn(takeover::watch(Arc::clone(&context), draining.clone()));
-        let sharing = tokio::spawn(limits::watch(Arc::clone(&context), draining.clone()));
+        let sharing = tokio::spawn(limits::watch(Arc::clone(&context)));
         let recovery = tokio::spawn(recover(context, stock_taken));
         let drained = draining.clone();
         let dispatcher = tokio::spawn(async move {
@@ -140,7 +139,6 @@ impl Calls {
             keeping,
             hub,
             centre,
-            #[cfg(test)]
             context: shared,
         }
     }
@@ -150,11 +148,18 @@ impl Calls {
         self.running.len()
     }
 
+    /// Moves the contact centres of a draining node, and their idle agents, to other nodes.
+    pub(crate) async fn hand_over(&self) {
+        if self.context.app.nodes().is_some_and(|nodes| nodes.has_peers()) {
+            let _ = tokio::time::timeout(LAST_WORDS, self.hub.follow_homes(&self.context)).await;
+        }
+    }
+
     /// Claims nothing more, lets calls end by themselves for so long, then ends them.
-    pub(crate) async fn drain(self, patience: Duration) {
+    pub(crate) async fn drain(mut self, patience: Duration) {
         self.draining.cancel();
-        let _ = self.dispatcher.await;
-        let _ = self.feeding.await;
+        let _ = (&mut self.dispatcher).await;
+        let _ = (&mut self.feeding).await;
         self.running.close();
         if tokio::time::timeout(patience, self.running.wait()).await.is_err() {
             tracing::warn!(calls = self.running.len(), "ending the calls that are still up");
@@ -164,6 +169,7 @@ impl Calls {
             }
         }
         self.centre.abort();
+        self.hand_over().await;
         self.hub.journal.flush(LAST_TRACES).await;
         self.recovery.abort();
         self.takeover.abort();
@@ -178,7 +184,7 @@ impl Calls {
 async fn recover(context: Arc<CallContext>, stock_taken: tokio::sync::oneshot::Sender<()>) {
     let interrupted = loop {
         let stock = async {
-            limits::look(&context).await?;
+            limits::look(&context);
             context.halted.refresh(&context.app).await?;
             recovery::take_stock(&context).await
         };

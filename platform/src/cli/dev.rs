@@ -56,7 +56,7 @@ impl Dev {
         let inbox = Inbox::new(node.app.clone(), demo::WEBHOOK_SECRET.parse()?);
         let pages = crate::dev::hotline::routes(network.address).nest("/inbox", inbox.routes());
         let server = listener.serve(&node, Some(pages)).await?;
-        node.begin();
+        node.begin().await;
         println!("{}", banner::text(&url, lang));
         tokio::spawn(story::tell(node.watchers.clone(), lang, zone));
         stop.cancelled().await;

@@ -62,7 +62,7 @@ async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
     let mut node = Box::pin(Node::start(settings, roles)).await?;
     let server = match listener {
         Some(listener) if roles.api => Some(listener.serve(&node, None).await?),
-        Some(listener) => Some(listener.serve_health(&node)),
+        Some(listener) => Some(listener.serve_health(&node).await),
         None => None,
     };
     let metrics_server = metrics_listener.map(|listener| listener.serve_metrics(&node));
@@ -72,7 +72,7 @@ async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
     for placeholder in placeholders::find(&node.app) {
         tracing::warn!("sample value in use, replace it: {placeholder}");
     }
-    node.begin();
+    node.begin().await;
     tracing::info!(node = %node.app.settings().node.0, version = env!("CARGO_PKG_VERSION"), "ready");
     systemd::notify("READY=1");
     tokio::select! {

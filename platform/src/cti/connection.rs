@@ -18,9 +18,12 @@ use yunling_domain::centre::acd::{Activity, AgentView};
 use yunling_domain::centre::operation::{Operation, Params};
 use yunling_domain::{Lang, error_code};
 
-use super::{Handshake, limits, send};
+use super::{Endpoint, Handshake, Server, limits, send};
 use crate::calls::Hub;
 use crate::calls::centre::stream::{Subscription, flag};
+use crate::cluster::Cluster;
+use crate::cluster::forward::Outgoing;
+use crate::cluster::relay::Relay;
 
 const AUTH_TIMEOUT: Duration = Duration::from_secs(10);
 const HEARTBEAT: Duration = Duration::from_secs(5);
@@ -30,20 +33,30 @@ const MAX_REQUESTS_PER_S: u32 = 20;
 const MAX_ID_BYTES: usize = 64;
 
 #[handler]
-pub(super) fn open(socket: WebSocket, request: &Request, hub: Data<&Arc<Hub>>) -> Response {
-    let (hub, handshake) = (Arc::clone(&hub), Handshake::of(&hub.app, request));
-    let address =
-        crate::http::client_address(request).map(|address| address.to_string()).unwrap_or_default();
-    let client = Client { address, user_agent: String::new() };
+pub(super) fn open(
+    socket: WebSocket,
+    request: &Request,
+    endpoint: Data<&Endpoint>,
+) -> poem::Result<Response> {
+    endpoint.check_available()?;
+    let (endpoint, handshake) = (endpoint.clone(), Handshake::of(&endpoint.app, request));
+    let outgoing = Outgoing::like(request);
     let upgraded = socket.config(limits()).on_upgrade(async move |mut socket| {
-        if let Some(mut connection) =
-            Box::pin(authenticate(&mut socket, hub, handshake, client)).await
-        {
-            connection.run(&mut socket).await;
-        }
+        match Box::pin(authenticate(&mut socket, endpoint, handshake, outgoing)).await {
+            Some(Opened::Here(mut connection)) => connection.run(&mut socket).await,
+            Some(Opened::Elsewhere(cluster, relay)) => {
+                Box::pin(relay.run(&cluster, &mut socket)).await
+            }
+            None => None,
+        };
         send(&mut socket, Message::close()).await
     });
-    upgraded.into_response()
+    Ok(upgraded.into_response())
+}
+
+enum Opened {
+    Here(Box<Connection>),
+    Elsewhere(Arc<Cluster>, Box<Relay>),
 }
 
 /// A request's `id`, and its operation and parameters if it is well-formed.
@@ -114,10 +127,12 @@ fn reply(id: &Value, result: Result<Value, AppError>, lang: Lang) -> Message {
 
 async fn authenticate(
     socket: &mut WebSocketStream,
-    hub: Arc<Hub>,
+    endpoint: Endpoint,
     handshake: Handshake,
-    client: Client,
-) -> Option<Connection> {
+    outgoing: Outgoing,
+) -> Option<Opened> {
+    let address = outgoing.from.client.map(|address| address.to_string()).unwrap_or_default();
+    let client = Client { address, user_agent: String::new() };
     let (id, request) = tokio::time::timeout(AUTH_TIMEOUT, receive(socket)).await.ok()??;
     let lang = request
         .as_ref()
@@ -126,13 +141,27 @@ async fn authenticate(
         .unwrap_or_default();
     let opened = match request {
         Ok((op, params)) if op == "auth" => {
-            Connection::open(hub, Params(&params), &handshake, &client, lang).await
+            let text = |field| Params(&params).text(field, MAX_ID_BYTES).ok().flatten();
+            let [application, agent] = ["appSid", "agentNo"].map(|it| text(it).unwrap_or_default());
+            match endpoint.server(application.trim(), agent.trim(), outgoing).await {
+                Ok(Server::Here(hub)) => {
+                    Connection::open(hub, Params(&params), &handshake, &client, lang).await
+                }
+                Ok(Server::Elsewhere(cluster, mut relay)) => {
+                    let auth = json!({ "id": id, "op": op, "params": params });
+                    relay.send(Message::Text(auth.to_string())).await?;
+                    return Some(Opened::Elsewhere(cluster, relay));
+                }
+                Err(error) if error.code == error_code::SIGN_IN_REFUSED => Err(error),
+                // Without a reply, the page reconnects.
+                Err(_) => return None,
+            }
         }
         Ok(_) => Err(AppError::field(error_code::UNAUTHORIZED, "op", "expected auth first")),
         Err(error) => Err(error),
     };
     let (connection, result) = match opened {
-        Ok((connection, data)) => (Some(connection), Ok(data)),
+        Ok((connection, data)) => (Some(Opened::Here(Box::new(connection))), Ok(data)),
         Err(error) => (None, Err(error)),
     };
     send(socket, reply(&id, result, lang)).await.and(connection)

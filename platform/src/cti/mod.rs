@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures_util::SinkExt;
-use poem::http::header;
+use poem::http::{StatusCode, header};
 use poem::web::websocket::{Message, WebSocketConfig, WebSocketStream};
 use poem::{EndpointExt, Request, Route, get};
 use yunling_app::{App, AppError};
@@ -16,19 +16,71 @@ use yunling_domain::{ApplicationId, error_code};
 
 pub(crate) use self::files::file;
 use crate::calls::Hub;
+use crate::cluster::Cluster;
+use crate::cluster::forward::Outgoing;
+use crate::cluster::relay::Relay;
+use crate::node::Node;
 
 const SEND_TIMEOUT: Duration = Duration::from_secs(10);
 /// The library's default of 128 KiB would dominate an idle agent's memory.
 const READ_BUFFER_BYTES: usize = 4_096;
 const MAX_FRAME_BYTES: usize = 64 * 1024;
 
-pub(crate) fn mount(routes: Route, hub: Option<&Arc<Hub>>) -> Route {
+pub(crate) fn mount(routes: Route, node: &Node) -> Route {
     let routes =
         routes.at("/PhoneKit.zip", get(files::serve)).at("/PhoneKit/*path", get(files::serve));
-    let Some(hub) = hub.filter(|hub| hub.is_enabled()) else { return routes };
+    let hub = node.hub.clone().filter(|hub| hub.is_enabled());
+    if hub.is_none() && node.cluster.is_none() {
+        return routes;
+    }
+    let endpoint = Endpoint { app: node.app.clone(), hub, cluster: node.cluster.clone() };
     routes
-        .at("/cti", get(connection::open).data(Arc::clone(hub)))
-        .at("/sip/:application/:agent/:page", get(sip_socket::open).data(Arc::clone(hub)))
+        .at("/cti", get(connection::open).data(endpoint.clone()))
+        .at("/sip/:application/:agent/:page", get(sip_socket::open).data(endpoint))
+}
+
+/// What the sockets work with. A node without a contact centre only relays them.
+#[derive(Clone)]
+struct Endpoint {
+    app: App,
+    hub: Option<Arc<Hub>>,
+    cluster: Option<Arc<Cluster>>,
+}
+
+/// Where an agent's socket is served.
+enum Server {
+    Here(Arc<Hub>),
+    Elsewhere(Arc<Cluster>, Box<Relay>),
+}
+
+impl Endpoint {
+    /// A node that has lost the database turns pages away at once, so that they try another.
+    fn check_available(&self) -> Result<(), StatusCode> {
+        let is_cut_off = self.cluster.as_ref().is_some_and(|cluster| cluster.is_cut_off());
+        if is_cut_off { Err(StatusCode::SERVICE_UNAVAILABLE) } else { Ok(()) }
+    }
+
+    /// Finds the node that serves an agent, and repeats the handshake there if it is another.
+    async fn server(
+        &self,
+        application: &str,
+        agent: &str,
+        handshake: Outgoing,
+    ) -> Result<Server, AppError> {
+        let unavailable = || AppError::new(error_code::CONVERSATION_ELSEWHERE);
+        let account = self.app.directory().owner_of(application).map(|account| account.id.clone());
+        let (Some(cluster), Some(account)) = (&self.cluster, account) else {
+            let refused = || AppError::new(error_code::SIGN_IN_REFUSED);
+            return self.hub.clone().map(Server::Here).ok_or_else(refused);
+        };
+        let found = handshake.from.scope(self.app.centre_elsewhere(&account, Some(agent)));
+        let Some(node) = found.await.0? else {
+            return self.hub.clone().map(Server::Here).ok_or_else(unavailable);
+        };
+        let relay =
+            Relay::open(cluster, node, handshake, limits()).await.ok_or_else(unavailable)?;
+        Ok(Server::Elsewhere(Arc::clone(cluster), Box::new(relay)))
+    }
 }
 
 fn limits() -> WebSocketConfig {

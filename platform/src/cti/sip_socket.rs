@@ -14,8 +14,8 @@ use yunling_app::ports::AgentRef;
 use yunling_domain::ApplicationId;
 use yunling_switch_contract as engine;
 
-use super::{Handshake, limits, send};
-use crate::calls::Hub;
+use super::{Endpoint, Handshake, Server, limits, send};
+use crate::cluster::forward::Outgoing;
 
 const MAX_QUEUED: usize = 64;
 /// Keeps proxies from closing an idle socket.
@@ -27,16 +27,28 @@ pub(super) async fn open(
     socket: WebSocket,
     request: &Request,
     Path((application, number, page)): Path<(String, String, String)>,
-    hub: Data<&Arc<Hub>>,
+    endpoint: Data<&Endpoint>,
 ) -> poem::Result<Response> {
-    let (hub, directory) = (Arc::clone(&hub), hub.app.directory());
-    Handshake::of(&hub.app, request)
-        .check_origin(&hub.app, &application)
-        .or(Err(StatusCode::FORBIDDEN))?;
+    endpoint.check_available()?;
+    let (app, directory) = (&endpoint.app, endpoint.app.directory());
+    Handshake::of(app, request).check_origin(app, &application).or(Err(StatusCode::FORBIDDEN))?;
     let account = directory
         .owner_of(&application)
         .filter(|account| account.routing.agents.contains_key(number.as_str()))
         .ok_or(StatusCode::FORBIDDEN)?;
+    let socket = socket.protocols(["sip"]).config(limits());
+    let server = endpoint.server(&application, &number, Outgoing::like(request)).await;
+    let hub = match server.or(Err(StatusCode::SERVICE_UNAVAILABLE))? {
+        Server::Here(hub) => hub,
+        Server::Elsewhere(cluster, relay) => {
+            // poem wants a callback that is `Sync`.
+            let relay = parking_lot::Mutex::new(relay);
+            let relayed = socket.on_upgrade(async move |mut socket| {
+                relay.into_inner().run(&cluster, &mut socket).await
+            });
+            return Ok(relayed.into_response());
+        }
+    };
     let agent = AgentRef {
         account: account.id.clone(),
         application: ApplicationId::new(application),
@@ -47,6 +59,7 @@ pub(super) async fn open(
         page.clone(),
     );
     let context = hub.ready().await.or(Err(StatusCode::SERVICE_UNAVAILABLE))?;
+    let moved = hub.with_stream(&agent, |stream| stream.moved.clone());
     let is_connected = move || hub.with_stream(&agent, |stream| stream.has_page(&name));
     let remote = crate::http::client_address(request)
         .zip(request.remote_addr().as_socket_addr())
@@ -61,7 +74,7 @@ pub(super) async fn open(
         send: Box::new(move |text| sender.try_send(text).is_ok()),
     };
     let input = context.engine.open_websocket(opened).ok_or(StatusCode::SERVICE_UNAVAILABLE)?;
-    let upgraded = socket.protocols(["sip"]).config(limits()).on_upgrade(async move |mut socket| {
+    let upgraded = socket.on_upgrade(async move |mut socket| {
         let (mut ping, mut was_connected) = (tokio::time::interval(PING), true);
         loop {
             let is_open = tokio::select! {
@@ -72,13 +85,16 @@ pub(super) async fn open(
                     Ok(Message::Close(_)) | Err(_) => false,
                 },
                 text = outgoing.recv() => send(&mut socket, Message::Text(text?)).await.is_some(),
+                () = moved.cancelled() => false,
                 _ = ping.tick() => {
                     send(&mut socket, Message::Ping(Vec::new())).await?;
                     // One check may fall into a reconnection.
                     std::mem::replace(&mut was_connected, is_connected()) || was_connected
                 }
             };
-            if !is_open { return Some(()); }
+            if !is_open {
+                return Some(());
+            }
         }
     });
     Ok(upgraded.into_response())

@@ -9,10 +9,15 @@ use yunling_app::App;
 use yunling_app::config::settings::Cidr;
 use yunling_app::config::yaml::Parsed;
 
+use crate::cluster::forward::Forwarded;
+
 const FORWARDED_FOR: &str = "x-forwarded-for";
 
 /// The client's address; nothing where the connection is no socket's.
 pub(crate) fn client_address(request: &Request) -> Option<IpAddr> {
+    if let Some(forwarded) = request.data::<Forwarded>() {
+        return forwarded.client;
+    }
     let peer = request.remote_addr().as_socket_addr()?.ip().to_canonical();
     let proxies = request.data::<App>().map(|app| &*app.settings().http.trusted_proxies);
     Some(behind(peer, request.headers(), proxies.unwrap_or_default()))

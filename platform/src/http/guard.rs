@@ -15,6 +15,7 @@ use yunling_app::{App, trace_context};
 use super::observation::Observation;
 use super::prefix;
 use crate::api;
+use crate::cluster::forward::Forwarded;
 
 const X_REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 /// Random bytes of an identifier.
@@ -62,7 +63,14 @@ impl<E: Endpoint> Endpoint for Guarded<E> {
         if let Some(uri) = prefix::strip(path_prefix, request.uri()) {
             *request.uri_mut() = uri;
         }
-        let id = RequestId::fresh(&self.app);
+        let forwarded = Forwarded::verify(&self.app, &request);
+        let id = match forwarded.as_ref().map(|forwarded| forwarded.request_id.as_str()) {
+            Some(id) if !id.is_empty() => RequestId(id.into()),
+            _ => RequestId::fresh(&self.app),
+        };
+        if let Some(forwarded) = forwarded {
+            request.extensions_mut().insert(forwarded);
+        }
         request.extensions_mut().insert(id.clone());
         let span = tracing::info_span!(
             "http",

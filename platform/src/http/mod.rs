@@ -21,7 +21,7 @@ use metrics_exporter_prometheus::PrometheusHandle;
 use poem::endpoint::BoxEndpoint;
 use poem::listener::{Acceptor as _, Listener as _, TcpAcceptor, TcpListener};
 use poem::web::Data;
-use poem::{EndpointExt as _, Response, Route, get, handler};
+use poem::{Endpoint as _, EndpointExt as _, Response, Route, get, handler};
 use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
@@ -30,6 +30,8 @@ use self::acceptor::{Limited, MOST_CONNECTIONS};
 use self::tls::MaybeTls;
 use crate::api::{self, OperatorToken};
 use crate::clock::SystemRandom;
+use crate::cluster;
+use crate::cluster::forward::Forwarded;
 use crate::node::Node;
 
 pub(crate) use self::client_address::client_address;
@@ -90,18 +92,50 @@ impl Listener {
     pub(crate) async fn serve(self, node: &Node, dev: Option<Route>) -> anyhow::Result<Server> {
         let operator = OperatorToken::open(&node.app.settings().data_dir, &SystemRandom)
             .context("cannot load the operator token")?;
-        let mut routes =
-            watched(crate::cti::mount(console::mount(Route::new()), node.hub.as_ref()), node);
+        let mut routes = console::mount(Route::new());
         if let Some(dev) = dev {
             routes = routes.nest("/dev", dev);
         }
-        Ok(self.answer(endpoint(routes, node.app.clone(), operator)))
+        if let Some(cluster) = &node.cluster {
+            cluster.describe(|profile| profile.operator_token = Some(operator.digest()));
+        }
+        let endpoint = self.interfaces(routes, node, operator).await;
+        Ok(self.answer(endpoint))
     }
 
-    /// Serves health and metrics only: of a node that has not the role `api`.
-    pub(crate) fn serve_health(self, node: &Node) -> Server {
-        let routes = watched(Route::new(), node).with(guard::Guard(node.app.clone()));
-        self.answer(routes.boxed())
+    /// For a node without the `api` role: serves health, metrics and what other nodes forward.
+    pub(crate) async fn serve_health(self, node: &Node) -> Server {
+        let health = Arc::new(watched(Route::new(), node).with(guard::Guard(node.app.clone())));
+        if node.cluster.is_none() {
+            return self.answer(health.boxed());
+        }
+        let (all, app) =
+            (self.interfaces(Route::new(), node, OperatorToken::none()).await, node.app.clone());
+        let chosen = all.around(move |all, request| {
+            let (health, is_forwarded) =
+                (Arc::clone(&health), Forwarded::verify(&app, &request).is_some());
+            async move {
+                if is_forwarded { all.call(request).await } else { health.call(request).await }
+            }
+        });
+        self.answer(chosen.boxed())
+    }
+
+    /// Adds everything but the console to the routes, and tells the cluster where it is served.
+    async fn interfaces(
+        &self,
+        routes: Route,
+        node: &Node,
+        operator: OperatorToken,
+    ) -> BoxEndpoint<'static, Response> {
+        let mut routes = watched(crate::cti::mount(routes, node), node);
+        if let Some(cluster) = &node.cluster {
+            routes = cluster::internal::mount(routes, node.hub.as_ref());
+            let url = cluster::node_url(node.app.settings(), self.address).await;
+            tracing::info!(url, "serving requests from other nodes");
+            cluster.describe(|profile| profile.url = Some(url));
+        }
+        endpoint(routes, node.app.clone(), operator).data_opt(node.cluster.clone()).boxed()
     }
 
     /// Serves `http.metrics_listen`.

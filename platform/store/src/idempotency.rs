@@ -1,12 +1,11 @@
 //! Answers that are replayed to a repeated `Idempotency-Key` (at most 255 characters, kept 24 h).
-use sea_orm::{
-    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, sea_query::Expr,
-};
+use sea_orm::{ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, sea_query::Expr};
 use yunling_domain::{AccountId, Micros};
 
 use crate::{
     StoreError,
-    entity::idempotency::{ActiveModel, Column, Entity, Model},
+    backend::{self, values},
+    entity::idempotency::{Column, Entity, Model},
 };
 
 /// A key as it came with a request.
@@ -82,28 +81,21 @@ pub async fn lookup(
 /// Takes a key, in the transaction that stores the request; or tells what it stands for already.
 ///
 /// # Errors
-/// Those of a write; on PostgreSQL [`StoreError::Conflict`] where another transaction takes it at
-/// the same moment: [`lookup`] then tells.
+/// Those of a write.
 pub async fn reserve(
     tx: &impl ConnectionTrait,
     key: &IdempotencyKey,
     body_sha: &str,
     now: Micros,
 ) -> Result<Known, StoreError> {
-    let known = lookup(tx, key, body_sha).await?;
-    if known == Known::New {
-        let row = ActiveModel {
-            account: Set(key.account.to_string()),
-            key: Set(key.key.clone()),
-            route: Set(key.route.clone()),
-            body_sha: Set(body_sha.to_owned()),
-            status: Set(None),
-            response: Set(None),
-            created_at: Set(now.0),
-        };
-        Entity::insert(row).exec_without_returning(tx).await?;
+    // If another node is taking the same key, this waits for its commit, and then reads its answer.
+    let sql = "INSERT INTO idempotency (account, key, route, body_sha, created_at) \
+               VALUES (?, ?, ?, ?, ?) ON CONFLICT DO NOTHING";
+    let row = values![key.account.as_str(), key.key.as_str(), key.route.as_str(), body_sha, now.0];
+    if backend::execute(tx, sql, row).await? == 1 {
+        return Ok(Known::New);
     }
-    Ok(known)
+    lookup(tx, key, body_sha).await
 }
 
 /// Stores the answer: in the same transaction where it is known then, so that a crash leaves no key

@@ -49,6 +49,7 @@ pub mod campaigns;
 pub mod cdrs;
 pub mod centre;
 pub mod clicks;
+pub mod cluster_state;
 pub mod conversations;
 pub mod credentials;
 pub mod deliveries;

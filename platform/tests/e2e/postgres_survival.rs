@@ -368,19 +368,6 @@ async fn six_lines(server: &Server) -> World {
     World::start(Plan { settings, tenant: Some(&narrow), ..Plan::default() }).await
 }
 
-/// A second node, of which the first has heard.
-async fn joined(world: &World) -> Node {
-    let tenant = std::fs::read(world.node.folder().join("tenant.yaml")).unwrap();
-    let tenant: Value = serde_json::from_slice(&tenant).unwrap();
-    let beside = Node::start_beside(&world.node, "10001", &tenant).await;
-    let deadline = Instant::now() + PATIENCE;
-    while !world.node.metrics().await.contains("yunling_dialling_nodes 2") {
-        assert!(Instant::now() < deadline, "the other node is not heard of");
-        tokio::time::sleep(LOOK).await;
-    }
-    beside
-}
-
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_joins_waits_for_the_lines_that_another_holds() {
     let server = Server::start().await;
@@ -390,7 +377,7 @@ async fn a_node_that_joins_waits_for_the_lines_that_another_holds() {
         world.api.notice(to, &long_contents()).await;
         world.carrier().wait_for(to, "invite").await;
     }
-    let beside = joined(&world).await;
+    let beside = world.node.add_second().await;
     for n in 0..3 {
         beside.api().notice(&format!("138{n:06}00"), &json!({})).await;
     }
@@ -403,7 +390,7 @@ async fn a_node_that_joins_waits_for_the_lines_that_another_holds() {
 async fn a_trunk_has_no_more_calls_from_two_nodes_than_from_one() {
     let server = Server::start().await;
     let world = six_lines(&server).await;
-    let beside = joined(&world).await;
+    let beside = world.node.add_second().await;
     let mut notices = Notices::new();
     for _ in 0..8 {
         notices.post(&world.api, 1);
@@ -411,5 +398,5 @@ async fn a_trunk_has_no_more_calls_from_two_nodes_than_from_one() {
     }
     notices.judge(&world, 4).await;
     let most = most_at_once(&world.carrier().events());
-    assert!((4..=6).contains(&most), "{most} calls at once, and each node may have three");
+    assert_eq!(most, 6, "the trunk's channels are all used, and never exceeded");
 }

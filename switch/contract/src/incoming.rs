@@ -1,5 +1,6 @@
 //! Calls that a trunk or a phone places to us.
 
+use core::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -44,6 +45,47 @@ pub enum Source {
     Trunks(Vec<Arc<str>>),
     /// A phone that passed the digest challenge.
     Phone(PhoneId),
+}
+
+/// A request that belongs to no call of this engine, and may be meant for another node.
+pub struct Unrouted<'a> {
+    /// Its Call-ID.
+    pub call_id: &'a str,
+    /// Where it came from.
+    pub source: SocketAddr,
+    /// What it asks for.
+    pub purpose: Purpose,
+    /// Writes it as a datagram. Absent if it came on a connection, which cannot be handed over.
+    pub datagram: Option<&'a dyn Fn() -> Vec<u8>>,
+}
+
+/// What an [`Unrouted`] request asks for. A phone is not authenticated yet.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Purpose {
+    /// A phone's REGISTER.
+    Register(PhoneId),
+    /// A phone's INVITE.
+    PhoneCall(PhoneId),
+    /// A trunk's INVITE.
+    TrunkCall {
+        /// As in [`Source::Trunks`].
+        trunks: Vec<Arc<str>>,
+        /// The Request-URI user and the To user.
+        users: [String; 2],
+    },
+    /// Any other request, such as a CANCEL or an ACK.
+    FollowUp,
+}
+
+/// Who handles an [`Unrouted`] request.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Routed {
+    /// This engine.
+    Here,
+    /// Another node's, through [`crate::Engine::inject`].
+    Forwarded,
+    /// Another node's, which the sender must try itself. This engine replies 503.
+    Refused,
 }
 
 /// Turns an [`Incoming`] INVITE into a leg.

@@ -23,7 +23,7 @@ mod trunk;
 pub use codec::{Codec, UnknownCodec};
 pub use command::{Command, Dial, HangUpWhy, KeySource, Play, PlayId, PlayItem, PlayMode};
 pub use event::{Event, EventKind, Media, MediaFigures, PlayEnd};
-pub use incoming::{Accept, Incoming, IncomingId, Source};
+pub use incoming::{Accept, Incoming, IncomingId, Purpose, Routed, Source, Unrouted};
 pub use peer::{
     Credentials, IdentityHeader, Peer, Refresher, ReliableProvisionals, SessionTimer, SrtpMode,
     TlsTrust, Transport,
@@ -87,6 +87,9 @@ pub trait Engine: Send + Sync + 'static {
     /// Refuses an INVITE with a status from 400 to 699.
     fn refuse(&self, _incoming: IncomingId, _code: u16) {}
 
+    /// Handles a datagram that another node received, and replies directly to its source.
+    fn inject(&self, _datagram: &[u8], _source: core::net::SocketAddr) {}
+
     /// Restores the UDP bindings that an earlier process reported.
     fn restore_bindings(&self, _phone: PhoneId, _bindings: Vec<Binding>) {}
 
@@ -120,6 +123,11 @@ pub trait EventSink: Send + Sync + 'static {
     /// Takes an INVITE. If it returns false, the engine replies 503.
     fn incoming(&self, _call: Incoming) -> bool {
         false
+    }
+
+    /// Decides which node handles a request that belongs to no call here.
+    fn route(&self, _request: &Unrouted<'_>) -> Routed {
+        Routed::Here
     }
 
     /// Whether an account has this sid. It tells a phone from a carrier at a trunk's address.

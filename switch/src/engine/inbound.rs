@@ -8,7 +8,8 @@ use std::time::Instant;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 use yunling_switch_contract::{
-    Accept, IncomingId, MediaFigures, SessionTimer, Source, SrtpMode, Termination, TerminationKind,
+    Accept, IncomingId, MediaFigures, Purpose, Routed, SessionTimer, Source, SrtpMode, Termination,
+    TerminationKind, Unrouted,
 };
 
 use super::courier::Courier;
@@ -19,6 +20,7 @@ use super::{Core, Following, Inbox, Registry};
 use crate::phones::Identity;
 use crate::sip::call::{Hop, InviteServer, Output, Status, screen};
 use crate::sip::compose::Composer;
+use crate::sip::fields::uri::user_of;
 use crate::sip::stack::{Message, Method, Target};
 
 /// INVITEs of trunks that may wait for a decision or for the ACK of a refusal. More get 503.
@@ -99,19 +101,21 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
     let identity = request.uri_of("From").and_then(Identity::parse);
     match (request.cseq_method(), &identity) {
         (Method::Register, Some(identity)) => {
+            let request = route(core, request, source, Purpose::Register(identity.phone.clone()))?;
             let (Ok(status) | Err(status)) = core.registrar.register(&request, identity, source);
             respond(core, &request, source, &status);
             return None;
         }
         // The platform places all calls of WebPhones.
         (Method::Invite, _) if request.tag_of_to().is_none() && !source.is_websocket() => {}
-        _ => return Some(request),
+        _ => return route(core, request, source, Purpose::FollowUp),
     }
     let (trunks, terms): (Vec<_>, Vec<_>) = core.sources.matching(source).into_iter().unzip();
     let is_phone = |identity: &Identity| {
         trunks.is_empty() || !identity.is_ambiguous || core.sink.is_account(&identity.phone.account)
     };
     if let Some(identity) = identity.filter(is_phone) {
+        let request = route(core, request, source, Purpose::PhoneCall(identity.phone.clone()))?;
         let authenticated = core.registrar.authenticate(&request, &identity, source);
         match authenticated.and_then(|()| screen(&request, SessionTimer::default(), SrtpMode::Off))
         {
@@ -122,11 +126,34 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
     }
     // The platform chooses the trunk, so it is enough that one of them could take the call.
     match terms.into_iter().map(|(timer, srtp)| screen(&request, timer, srtp)).reduce(Result::or) {
-        Some(Ok(())) => offer(core, request, back, Source::Trunks(trunks)),
+        Some(Ok(())) => {
+            let to_user = request.uri_of("To").map(user_of).unwrap_or_default();
+            let users = [user_of(&request.request_uri()), to_user];
+            let purpose = Purpose::TrunkCall { trunks: trunks.clone(), users };
+            offer(core, route(core, request, source, purpose)?, back, Source::Trunks(trunks));
+        }
         Some(Err(status)) => respond(core, &request, back, &status),
         None => return Some(request),
     }
     None
+}
+
+/// Returns the request unless it is for another node.
+fn route(core: &Core, request: Message, source: Target, purpose: Purpose) -> Option<Message> {
+    if source.is_websocket() {
+        return Some(request);
+    }
+    let write = || request.written(|_| None).into_bytes();
+    let routed = core.sink.route(&Unrouted {
+        call_id: request.call_id(),
+        source: source.address,
+        purpose,
+        datagram: if source.is_reliable() { None } else { Some(&write) },
+    });
+    if routed == Routed::Refused {
+        respond(core, &request, source, &Status::new(503));
+    }
+    (routed == Routed::Here).then_some(request)
 }
 
 /// Responds without keeping state (RFC 3261 §8.2.7).

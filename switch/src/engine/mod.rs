@@ -229,6 +229,10 @@ impl Engine for Switch {
         self.core.inbound.refuse(incoming, code);
     }
 
+    fn inject(&self, datagram: &[u8], source: SocketAddr) {
+        self.core.stack.inject(datagram, source);
+    }
+
     fn restore_bindings(&self, phone: PhoneId, bindings: Vec<Binding>) {
         self.core.registrar.restore(&phone, bindings);
     }

@@ -299,8 +299,7 @@ impl Registry {
                 Start::Response { .. } if message.call_id().starts_with(KEEP_ALIVE) => {
                     return belongs;
                 }
-                Start::Request(Method::Ack) | Start::Response { .. } => {
-                    // Nobody waits for an answer to these.
+                Start::Response { .. } => {
                     metrics::counter!("switch_sip_dropped_total", "why" => "nobody").increment(1);
                     return belongs;
                 }
@@ -310,6 +309,11 @@ impl Registry {
                         None => Some(message),
                     };
                     let Some(message) = unwanted else { return belongs };
+                    if message.cseq_method() == Method::Ack {
+                        metrics::counter!("switch_sip_dropped_total", "why" => "nobody")
+                            .increment(1);
+                        return belongs;
+                    }
                     Stray::Refuse(Box::new(message), back)
                 }
             },

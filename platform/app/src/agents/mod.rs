@@ -15,8 +15,7 @@ use crate::{App, AppError};
 
 fn centre(app: &App) -> Result<&dyn Centre, AppError> {
     app.centre().ok_or_else(|| {
-        AppError::new(error_code::CONVERSATION_ELSEWHERE).with_detail(
-            "send contact-centre requests to the node with the calls role and calls.contact_centre",
-        )
+        AppError::new(error_code::CONVERSATION_ELSEWHERE)
+            .with_detail("no running node has the calls role and calls.contact_centre")
     })
 }

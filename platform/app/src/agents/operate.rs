@@ -162,6 +162,7 @@ pub async fn operate_as(
     if !is_own && user.is_some_and(|user| !(is_status && user.role.supervises())) {
         return Err(forbidden());
     }
+    app.forward_to_centre(&account.id, Some(number)).await?;
     let agent = agent_ref(app, account, config, params.text("appSid", 64)?)?;
     let conversation = operate(app, &agent, caller.who(), None, operation).await?;
     if is_status && !is_own {
@@ -220,19 +221,25 @@ async fn audit(
 }
 
 /// One agent's live state.
-pub fn state(app: &App, caller: &Granted<ReadCalls>, number: &str) -> Result<AgentView, AppError> {
+pub async fn state(
+    app: &App,
+    caller: &Granted<ReadCalls>,
+    number: &str,
+) -> Result<AgentView, AppError> {
     app.directory()
         .account(caller.account())
         .filter(|account| account.routing.agents.contains_key(number))
         .ok_or_else(unknown)?;
+    app.forward_to_centre(caller.account(), Some(number)).await?;
     centre(app)?.agent(caller.account(), number).ok_or_else(unknown)
 }
 
 /// The live state of every queue and agent.
-pub fn wallboard(
+pub async fn wallboard(
     app: &App,
     caller: &Granted<ReadCalls>,
 ) -> Result<(Vec<QueueView>, Vec<AgentView>), AppError> {
+    app.forward_to_centre(caller.account(), None).await?;
     let centre = centre(app)?;
     Ok((centre.queues(caller.account()), centre.agents(caller.account())))
 }

@@ -63,6 +63,7 @@ pub async fn submit(
     if let Some((code, rule)) = refusal(app, account, &to).await? {
         return Err(AppError::field(code, "to", rule.en()));
     }
+    app.forward_to_centre(&account.id, None).await?;
     let centre = centre(app)?;
     if centre
         .queues(&account.id)
@@ -139,6 +140,7 @@ pub async fn list(
 /// Withdraws a call that is not being dialled.
 pub async fn cancel(app: &App, caller: &Granted<Dial>, id: ConversationId) -> Result<(), AppError> {
     let account = caller.account().clone();
+    app.forward_to_centre(&account, None).await?;
     if !app.centre().is_some_and(|centre| centre.cancel_queue_call(&account, &id)) {
         return Err(
             AppError::new(error_code::NOT_FOUND).with_detail("pending queue call not found")

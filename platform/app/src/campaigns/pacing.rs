@@ -15,8 +15,9 @@ pub(super) async fn room(
 ) -> Result<usize, StoreError> {
     let Some(queue) = &campaign.rules.queue else { return Ok(usize::MAX) };
     let spare_agents = || {
+        let centre = app.centre().filter(|centre| centre.runs(&campaign.account));
         let views: Vec<QueueView> =
-            app.centre().map(|centre| centre.queues(&campaign.account)).unwrap_or_default();
+            centre.map(|centre| centre.queues(&campaign.account)).unwrap_or_default();
         let view = views.iter().find(|view| view.queue.name == *queue && view.is_open);
         view.map_or(0, |view| view.free.saturating_sub(view.waiting))
     };

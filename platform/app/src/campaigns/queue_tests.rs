@@ -27,6 +27,17 @@ use crate::{callbacks, cdrs, conversations, notices};
 struct OneQueue(Mutex<QueueView>);
 
 impl Centre for OneQueue {
+    fn adopt<'a>(
+        &'a self,
+        _: &'a AccountId,
+    ) -> crate::ports::Pending<'a, Result<(), yunling_store::StoreError>> {
+        Box::pin(async { Ok(()) })
+    }
+
+    fn runs(&self, _: &AccountId) -> bool {
+        true
+    }
+
     fn queues(&self, _: &AccountId) -> Vec<QueueView> {
         vec![self.0.lock().clone()]
     }

@@ -30,6 +30,7 @@ pub async fn add_party(
 ) -> Result<CallId, AppError> {
     let account = caller.account();
     let click = find::find(app, account, application, conversation, None).await?;
+    app.forward_to_conversation(account, conversation).await?;
     let directory = app.directory();
     let application = directory
         .application(account, application)

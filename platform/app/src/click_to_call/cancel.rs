@@ -24,6 +24,7 @@ pub async fn cancel(
 ) -> Result<(), AppError> {
     let account = caller.account();
     let click = find::find_any(app, account, application, conversation, page).await?;
+    // Not forwarded: the mark works even if the conversation's node is unreachable.
     let runs_here =
         app.conversations().filter(|talks| talks.phase(account, conversation).is_some());
     if let Some(conversations) = runs_here {

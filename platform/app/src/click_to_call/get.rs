@@ -18,7 +18,7 @@ use yunling_store::{StoreError, conversations};
 
 /// What `state` says of one that is accepted and has not begun.
 pub const WAITING: &str = "waiting";
-/// What `state` says of one that runs on another node.
+/// The `state` of one that runs on another node, in lists or while that node is unreachable.
 pub const UNDER_WAY: &str = "under_way";
 /// What `state` says of one that is over.
 pub const ENDED: &str = "ended";
@@ -38,7 +38,7 @@ pub struct TalkView {
     pub ending: Option<Talk>,
     /// Its recording, if one was begun.
     pub recording: Option<RecordingFacts>,
-    /// What has happened so far; nothing of one that runs on another node.
+    /// What has happened so far.
     pub events: Vec<ConversationEvent>,
 }
 
@@ -82,6 +82,7 @@ pub async fn get(
 ) -> Result<TalkView, AppError> {
     let account = caller.account();
     let click = find::find(app, account, application, conversation, page).await?;
+    app.forward_to_conversation(account, conversation).await?;
     let reader = app.store().reader();
     // The request was stored with the click.
     let request = requests::get(reader, account, &click.request)

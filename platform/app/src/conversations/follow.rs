@@ -22,6 +22,8 @@ use yunling_store::StoreError;
 /// How often the conversation itself is looked at: it may run on another node, or end without telling,
 /// or this reader may have been too slow for what was told.
 const LOOK: Duration = Duration::from_secs(5);
+/// The same in a cluster, unless it runs here: no other node publishes its events to this one.
+const REMOTE_LOOK: Duration = Duration::from_millis(400);
 /// The same once its last event was told: the stream ends when its record can be read.
 const LAST_LOOK: Duration = Duration::from_millis(50);
 /// How long that may take. Where it takes longer, the database is away.
@@ -236,7 +238,11 @@ impl Following {
         }
         let is_late = self.recorded_by.is_some_and(|by| by <= Instant::now());
         self.is_over |= story.is_over || is_late;
-        let pause = if self.recorded_by.is_some() { LAST_LOOK } else { LOOK };
+        let pause = match self.recorded_by {
+            Some(_) => LAST_LOOK,
+            None if !story.is_local && self.app.has_peers() => REMOTE_LOOK,
+            None => LOOK,
+        };
         self.look_at = Instant::now() + pause;
         Ok(true)
     }

@@ -23,7 +23,7 @@ pub enum Viewer {
 ///
 /// # Errors
 /// `NOT_FOUND`: the account has no such conversation; `SIP_TRACE_NOT_KEPT`: it has, and its messages
-/// were not kept, or it runs on another node; `SCOPE_MISSING` for a tenant's reader who may not see
+/// were not kept; `SCOPE_MISSING` for a tenant's reader who may not see
 /// its numbers.
 pub async fn get_sip(
     app: &App,
@@ -35,6 +35,7 @@ pub async fn get_sip(
     if viewer == Viewer::Tenant {
         number_privacy::refuse_if_masked(app, caller, id).await?;
     }
+    app.forward_to_conversation(account, id).await?;
     // Memory first: a conversation that ends meanwhile is stored before it leaves it.
     let live = app.sip_traces().live(account, id);
     let runs = live.is_some();

@@ -38,7 +38,7 @@ impl Sound {
 ///
 /// # Errors
 /// `RECORDING_NOT_READY`, `RECORDING_DELETED`, `RANGE_NOT_SATISFIABLE`;
-/// `RECORDING_STORE_UNAVAILABLE` where the file cannot be read now, or lies on another node.
+/// `RECORDING_STORE_UNAVAILABLE` where the file cannot be read now, or its node is down.
 pub async fn open(
     app: &App,
     recording: &Recording,
@@ -70,6 +70,7 @@ pub async fn open(
         let (account, id) = (&recording.begun.account, &recording.begun.id);
         let again = recordings::get(app.store().reader(), account, id).await?;
         if again.is_none_or(|again| again.place == RecordingPlace::Disk) {
+            app.forward_to(&recording.begun.node)?;
             return Err(lost(app, recording));
         }
     }

@@ -24,14 +24,13 @@ pub struct Found {
     pub octets: u64,
 }
 
-/// Publishes what an earlier process of this node was recording when it died, of the files that were
-/// made whole. To be called before anything is recorded anew. Gives how many there were.
+/// Publishes what a dead process of `node` was recording, given the files that were repaired. Call
+/// it before that node records again. Returns how many there were.
 ///
 /// # Errors
 /// The database cannot be read or written.
-pub async fn settle(app: &App, found: &[Found]) -> Result<usize, StoreError> {
-    let node = app.settings().node.0.to_string();
-    let unfinished = platform_side::unfinished(app.store().reader(), &node).await?;
+pub async fn settle(app: &App, node: &str, found: &[Found]) -> Result<usize, StoreError> {
+    let unfinished = platform_side::unfinished(app.store().reader(), node).await?;
     for recording in &unfinished {
         let end = end_of(app, recording, found).await;
         publish(app, &recording.begun.account, &recording.begun.id, end).await?;

@@ -280,7 +280,10 @@ async fn what_a_crash_left_is_settled() {
     std::fs::write(&mended.file, [0; 44 + 64_000]).unwrap();
     std::fs::write(&whole.file, [0; 44 + 32_000]).unwrap();
     let found = Found { path: mended.file.clone(), duration_ms: 2_000, octets: 64_044 };
-    assert_eq!(settle(&world.app, &[found]).await.unwrap(), 3);
+    assert_eq!(
+        settle(&world.app, &world.app.settings().node.0.to_string(), &[found]).await.unwrap(),
+        3
+    );
     let (mended, whole, lost) =
         (row(&world, &mended).await, row(&world, &whole).await, row(&world, &lost).await);
     assert_eq!((mended.state, mended.duration_ms), (RecordingState::Ready, 2_000));
@@ -290,7 +293,11 @@ async fn what_a_crash_left_is_settled() {
         (RecordingState::Ready, 1_000, None)
     );
     assert_eq!((lost.state, lost.octets), (RecordingState::Failed, 0));
-    assert_eq!(settle(&world.app, &[]).await.unwrap(), 0, "once");
+    assert_eq!(
+        settle(&world.app, &world.app.settings().node.0.to_string(), &[]).await.unwrap(),
+        0,
+        "once"
+    );
 }
 
 /// A conversation that is taken, and what ends it.

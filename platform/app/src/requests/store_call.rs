@@ -35,6 +35,9 @@ pub(crate) async fn store_call<T: DeserializeOwned>(
 ) -> Result<Option<T>, AppError> {
     let Stored { request, attempt, click, traceparent, answer } = stored;
     let now = request.created_at;
+    // This node has reserved a click's first channel, so no other should claim the row.
+    let pinned = (click.is_some() && app.conversations().is_some() && app.has_peers())
+        .then(|| (attempt.call_id.clone(), app.settings().node.0.to_string()));
     let known = app
         .store()
         .writer()
@@ -49,6 +52,9 @@ pub(crate) async fn store_call<T: DeserializeOwned>(
                     clicks::insert(tx, click).await?;
                 }
                 attempts::insert(tx, &[attempt]).await?;
+                if let Some((call, node)) = &pinned {
+                    attempts::pin(tx, &request.account, call, node).await?;
+                }
                 if let Some(traceparent) = &traceparent {
                     note(tx, request.id.as_str(), traceparent, now).await?;
                 }

@@ -170,33 +170,130 @@ fn a_share_is_kept_and_never_everything() {
     assert_eq!(Limits::default().less(10), Limits::default(), "no limit, nothing to keep");
 }
 
-#[test]
-fn nodes_have_no_more_together_than_one_has_alone() {
-    for (limit, of, parts) in [
-        (500, 1, vec![500]),
-        (500, 3, vec![166, 167, 167]),
-        (7, 2, vec![3, 4]),
-        // Less than a click needs.
-        (2, 2, vec![2, 2]),
-        (0, 2, vec![0, 0]),
-        (1, 2, vec![1, 1]),
-        (u32::MAX, 2, vec![u32::MAX / 2, u32::MAX / 2 + 1]),
-    ] {
-        let limits = Limits { max_calls: Some(limit), max_cps: None };
-        let shares: Vec<Limits> = (0..of).map(|place| Part { place, of }.share(limits)).collect();
-        assert!(shares.iter().all(|share| share.max_cps.is_none()));
-        let calls: Vec<u32> = shares.into_iter().filter_map(|share| share.max_calls).collect();
-        assert_eq!(calls, parts, "{limit} for {of}");
+/// Nodes that lease from one ledger. Times are milliseconds.
+struct Nodes {
+    limits: Limits,
+    ledger: Ledger,
+    /// Each node's lease and calls.
+    nodes: Vec<(Lease, u32)>,
+}
+
+impl Nodes {
+    fn new(limits: Limits, count: usize) -> Self {
+        Self { limits, ledger: Ledger::default(), nodes: vec![Default::default(); count] }
+    }
+
+    fn sync(&mut self, node: usize, ms: i64, unlisted: u32) {
+        let situation = Situation {
+            process: &node.to_string(),
+            limits: self.limits,
+            in_use: self.nodes[node].1,
+            unlisted,
+            now: at_ms(ms),
+            clock_offset_us: 0,
+        };
+        let (lease, in_use) = &mut self.nodes[node];
+        let grant = lease.plan(&mut self.ledger, &situation);
+        lease.commit(grant, *in_use, at_ms(ms));
+    }
+
+    fn take(&mut self, node: usize, ms: i64) -> Result<(), Shortage> {
+        let (lease, in_use) = &mut self.nodes[node];
+        lease.check_line(self.limits, at_ms(ms))?;
+        lease.check_rate(self.limits, at_ms(ms))?;
+        lease.take(at_ms(ms));
+        *in_use += 1;
+        Ok(())
+    }
+
+    /// Asks until the answer is final, while every node syncs.
+    fn call(&mut self, node: usize, ms: i64) -> Result<(), Shortage> {
+        for round in 0..40 {
+            match self.take(node, ms + round * 10) {
+                Err(Shortage::Leasing) => {}
+                outcome => return outcome,
+            }
+            (0..self.nodes.len()).for_each(|node| self.sync(node, ms + round * 10, 0));
+        }
+        Err(Shortage::Leasing)
+    }
+
+    fn release(&mut self, node: usize) {
+        self.nodes[node].0.release();
+        self.nodes[node].1 -= 1;
     }
 }
 
 #[test]
-fn lines_that_another_node_still_holds_are_not_taken() {
-    // (limit, calls of the other node, how many of them are on this one's lines)
-    for (limit, elsewhere, held) in [(100, 0, 0), (100, 50, 0), (100, 90, 40), (4, 4, 2), (3, 2, 0)]
-    {
-        let limits = Limits { max_calls: Some(limit), max_cps: None };
-        let found = Part { place: 1, of: 2 }.held_by_others(limits, elsewhere);
-        assert_eq!(found, held, "{elsewhere} of {limit}");
+fn nodes_have_exactly_the_limit_together_wherever_calls_start() {
+    for (limit, count) in [(0, 2), (1, 2), (2, 2), (7, 2), (500, 1), (500, 3)] {
+        for spread in [1, count] {
+            let mut nodes = Nodes::new(limits(Some(limit), None), count);
+            for call in 0..limit {
+                let (node, ms) = (call as usize % spread, i64::from(call) * 500);
+                assert_eq!(nodes.call(node, ms), Ok(()), "call {call} of {limit}");
+            }
+            for node in 0..count {
+                let refused = nodes.call(node, i64::from(limit) * 500);
+                assert_eq!(refused, Err(Shortage::Wait(Wait::ForRelease)), "{limit}");
+            }
+        }
+    }
+}
+
+#[test]
+fn lines_of_a_node_without_a_lease_are_not_taken() {
+    for (unlisted, expected) in [(3, Ok(())), (4, Err(Shortage::Wait(Wait::ForRelease)))] {
+        let mut nodes = Nodes::new(limits(Some(4), None), 1);
+        assert_eq!(nodes.take(0, 0), Err(Shortage::Leasing));
+        nodes.sync(0, 0, unlisted);
+        assert_eq!(nodes.take(0, 1), expected);
+    }
+}
+
+#[test]
+fn a_freed_line_goes_to_the_waiting_node_that_has_fewer() {
+    let mut nodes = Nodes::new(limits(Some(3), None), 2);
+    (0..3).for_each(|_| assert_eq!(nodes.call(0, 0), Ok(())));
+    assert_eq!(nodes.call(1, 100), Err(Shortage::Wait(Wait::ForRelease)));
+    nodes.release(0);
+    assert_eq!(nodes.take(0, 200), Err(Shortage::Leasing));
+    (0..2).for_each(|node| nodes.sync(node, 200, 0));
+    assert!(nodes.take(0, 210).is_err());
+    assert_eq!(nodes.take(1, 210), Ok(()));
+}
+
+#[test]
+fn nodes_share_one_call_rate() {
+    for cps in [1, 5, 50] {
+        let mut nodes = Nodes::new(limits(None, Some(cps)), 3);
+        let mut started = 0;
+        for ms in (0..10_000).step_by(5) {
+            for node in 0..3 {
+                started += u32::from(nodes.take(node, ms).is_ok());
+                nodes.sync(node, ms, 0);
+            }
+        }
+        assert!((cps * 9..=cps * 10 + cps.div_ceil(10)).contains(&started), "{started} at {cps}/s");
+    }
+}
+
+proptest! {
+    #[test]
+    fn leases_never_exceed_the_limit(
+        limit in 0..60_u32,
+        steps in prop::collection::vec((0..3_usize, 0..4_u8, 0..300_i64), 0..400),
+    ) {
+        let (mut nodes, mut ms) = (Nodes::new(limits(Some(limit), None), 3), 0);
+        for (node, action, pause) in steps {
+            ms += pause;
+            match action {
+                0 => nodes.sync(node, ms, 0),
+                1 if nodes.nodes[node].1 > 0 => nodes.release(node),
+                _ => _ = nodes.take(node, ms),
+            }
+            let in_use: u32 = nodes.nodes.iter().map(|node| node.1).sum();
+            prop_assert!(in_use <= nodes.ledger.lines() && nodes.ledger.lines() <= limit);
+        }
     }
 }

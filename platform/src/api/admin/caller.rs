@@ -72,7 +72,7 @@ async fn shown(request: &Request) -> Result<Shown, AppError> {
     let (scheme, rest) = header.split_once(char::is_whitespace).unwrap_or((header, ""));
     let rest = rest.trim();
     if scheme.eq_ignore_ascii_case("bearer") {
-        if operator.is(rest) {
+        if operator.is(rest) || OperatorToken::is_of_another_node(app, rest) {
             return Ok(Shown::Operator(Operator::proven(OPERATOR_NAME)));
         }
         of_api_key(app, &Plain::new(rest), client_address(request)).map(Shown::Tenant)

@@ -29,7 +29,7 @@ pub(super) async fn left(world: &World) -> Place {
         .unwrap();
     std::fs::write(&place.file, vec![0; 32_044]).unwrap();
     assert!(!world.read(INBOX).await.text.contains(place.recording.as_str()), "not playable yet");
-    recordings::settle(&world.app, &[]).await.unwrap();
+    recordings::settle(&world.app, &world.app.settings().node.0.to_string(), &[]).await.unwrap();
     place
 }
 

@@ -1,9 +1,10 @@
 //! Decides what an INVITE from a trunk or a phone becomes.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use yunling_app::agents;
-use yunling_app::config::directory::Trunk;
+use yunling_app::config::directory::{Account, Directory, InboundNumber, Trunk};
 use yunling_app::config::documents::IdentityName;
 use yunling_app::ports::Centre;
 use yunling_domain::centre::acd::Assignment;
@@ -24,17 +25,67 @@ type Status = u16;
 
 const MAX_CALLER_CHARS: usize = 24;
 
+/// The status of an INVITE that waits for a channel lease, or for its account to be loaded.
+const TRYING: Status = 100;
+const RETRY: Duration = Duration::from_millis(5);
+const MAX_WAIT: Duration = Duration::from_secs(2);
+
 pub(super) fn receive(context: &Arc<CallContext>, incoming: Incoming) {
-    let id = incoming.id;
-    let accepted = match incoming.source.clone() {
+    let accepted = match &incoming.source {
+        // A draining node goes on serving the agents whom it has not handed over yet.
+        Source::Phone(phone) if is_kept(context, phone) => {
+            of_phone(context, phone, incoming.clone())
+        }
         _ if context.app.is_draining() => Err(503),
-        Source::Trunks(trunks) => of_trunk(context, &trunks, incoming),
-        Source::Phone(phone) => of_phone(context, &phone, incoming),
+        Source::Trunks(trunks) => of_trunk(context, trunks, incoming.clone()),
+        Source::Phone(phone) => of_phone(context, phone, incoming.clone()),
     };
-    if let Err(code) = accepted {
-        metrics::counter!("yunling_inbound_refused_total", "code" => code.to_string()).increment(1);
-        context.engine.refuse(id, code);
+    match accepted {
+        Ok(()) => {}
+        // The engine bounds the INVITEs that wait for a decision.
+        Err(TRYING) if incoming.at.elapsed() < MAX_WAIT => {
+            let context = Arc::clone(context);
+            tokio::spawn(async move {
+                tokio::time::sleep(RETRY).await;
+                receive(&context, incoming);
+            });
+        }
+        Err(code) => {
+            let code = if code == TRYING { 503 } else { code };
+            metrics::counter!("yunling_inbound_refused_total", "code" => code.to_string())
+                .increment(1);
+            context.engine.refuse(incoming.id, code);
+        }
     }
+}
+
+fn is_kept(context: &CallContext, phone: &PhoneId) -> bool {
+    let account = AccountId::new(Arc::clone(&phone.account));
+    !context.hub.is_home(&account) && context.hub.serves_agent(&account, &phone.user)
+}
+
+/// The inbound number that an INVITE from one of these trunks is for.
+pub(super) fn find_number<'a>(
+    directory: &'a Directory,
+    trunks: &[Arc<str>],
+    users: [&String; 2],
+) -> Option<(&'a Arc<Trunk>, &'a Arc<Account>, &'a InboundNumber)> {
+    users.into_iter().find_map(|user| {
+        enabled(directory, trunks).find_map(|trunk| {
+            let (account, did) = directory.inbound_number(&number(user, trunk)?)?;
+            did.trunks
+                .as_ref()
+                .is_none_or(|allowed| allowed.contains(&trunk.name))
+                .then_some((trunk, account, did))
+        })
+    })
+}
+
+fn enabled<'a>(
+    directory: &'a Directory,
+    trunks: &[Arc<str>],
+) -> impl Iterator<Item = &'a Arc<Trunk>> {
+    trunks.iter().filter_map(|name| directory.trunk(name)).filter(|trunk| trunk.enabled)
 }
 
 fn of_trunk(
@@ -43,33 +94,24 @@ fn of_trunk(
     incoming: Incoming,
 ) -> Result<(), Status> {
     let directory = context.app.directory();
-    let trunks: Vec<_> = trunks
-        .iter()
-        .filter_map(|name| directory.trunk(name))
-        .filter(|trunk| trunk.enabled)
-        .collect();
-    let found = [&incoming.request_user, &incoming.to_user].into_iter().find_map(|user| {
-        trunks.iter().find_map(|trunk| {
-            let (account, did) = directory.inbound_number(&number(user, trunk)?)?;
-            did.trunks
-                .as_ref()
-                .is_none_or(|allowed| allowed.contains(&trunk.name))
-                .then_some((*trunk, account, did))
-        })
-    });
+    let found = find_number(&directory, trunks, [&incoming.request_user, &incoming.to_user]);
     let Some((trunk, account, did)) = found else {
-        tracing::info!(trunk = trunks.first().map(|trunk| &*trunk.name), number = ?incoming.request_user, "refused a call to an unknown inbound number");
-        return Err(if trunks.is_empty() { 403 } else { 404 });
+        let first = enabled(&directory, trunks).next();
+        tracing::info!(trunk = first.map(|trunk| &*trunk.name), number = ?incoming.request_user, "refused a call to an unknown inbound number");
+        return Err(if first.is_none() { 403 } else { 404 });
     };
     if account.suspended {
         return Err(403);
+    }
+    if super::is_centre(account) && !context.hub.is_home(&account.id) {
+        return Err(if context.hub.home_elsewhere(&account.id).is_some() { 503 } else { TRYING });
     }
     let call = CentreCall::new(&context.app, &account.id, &did.application).or(Err(404_u16))?;
     let accounts: Vec<_> = std::iter::once(account).chain(directory.above(&account.id)).collect();
     let permit = context
         .admission
         .take(&accounts, trunk, Share::Whole, context.app.clock().now())
-        .or(Err(486_u16))?;
+        .map_err(|full| if full.is_leasing { TRYING } else { 486 })?;
     let call = CentreCall {
         customer: caller(&incoming, trunk),
         caller_id: Some(did.number.clone()),
@@ -114,6 +156,9 @@ fn of_phone(context: &Arc<CallContext>, phone: &PhoneId, incoming: Incoming) -> 
     let (app, directory) = (&context.app, context.app.directory());
     let account = directory.account(&AccountId::new(Arc::clone(&phone.account))).ok_or(403_u16)?;
     let view = context.hub.agent(&account.id, &phone.user).ok_or(403_u16)?;
+    if !context.hub.serves_agent(&account.id, &phone.user) {
+        return Err(TRYING);
+    }
     let agent = agents::agent_ref(app, account, &view.agent, None).or(Err(403_u16))?;
     let to =
         super::operations::destination(app, &agent, &incoming.request_user).map_err(|error| {

@@ -8,8 +8,10 @@ pub(super) mod journal;
 mod operations;
 mod outbound;
 mod phones;
+mod sip_routing;
 mod start;
 pub(crate) mod stream;
+mod tenure;
 
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock, Weak};
@@ -32,6 +34,7 @@ use yunling_switch_contract::Incoming;
 use crate::calls::centre::journal::Entry;
 use crate::calls::centre::stream::Stream;
 use crate::calls::context::CallContext;
+use crate::cluster::Cluster;
 
 const TICK: Duration = Duration::from_millis(100);
 const MAX_PENDING_INVITES: usize = 1_024;
@@ -47,6 +50,10 @@ pub(crate) struct Hub {
     pending_invites: Mutex<Option<mpsc::Receiver<Box<Incoming>>>>,
     pub(super) journal: journal::Journal,
     asker: OnceLock<yunling_workers::Asker>,
+    cluster: OnceLock<Arc<Cluster>>,
+    /// Held while an account moves to or from this node.
+    moving: tokio::sync::Mutex<()>,
+    forwarded: sip_routing::ForwardedCalls,
 }
 
 impl std::fmt::Debug for Hub {
@@ -62,6 +69,12 @@ struct AccountState {
     streams: HashMap<Name, Stream>,
     /// By the conversation ID of their next or current try.
     outbound: HashMap<ConversationId, outbound::Pending>,
+    tenure: tenure::Tenure,
+}
+
+/// Whether an account has live state. Any node can run the flows of one that has none.
+fn is_centre(account: &Account) -> bool {
+    !account.routing.agents.is_empty() || !account.routing.queues.is_empty()
 }
 
 impl Hub {
@@ -76,6 +89,9 @@ impl Hub {
             pending_invites: Mutex::new(Some(pending)),
             journal: journal::Journal::start(app.clone()),
             asker: OnceLock::new(),
+            cluster: OnceLock::new(),
+            moving: tokio::sync::Mutex::default(),
+            forwarded: sip_routing::ForwardedCalls::default(),
         });
         if hub.is_enabled() {
             app.set_centre(Arc::clone(&hub) as _);
@@ -88,44 +104,61 @@ impl Hub {
         if !self.is_enabled() {
             return Ok(());
         }
-        let (reader, now) = (self.app.store().reader(), self.app.clock().now());
         for account in self.centres() {
-            let agents = stored::current(reader, &account.id, now.day_start(account.zone)).await?;
-            let calls = queue_calls::all(reader, &account.id).await?;
-            self.with(&account.id, |state, now| {
-                for (agent, sign_in, calls) in agents {
-                    state.acd.restore(&agent, sign_in, calls);
-                    if state
-                        .acd
-                        .agent(&agent)
-                        .is_none_or(|view| view.activity == Activity::SignedOff)
-                    {
-                        self.journal.add(
-                            &account.id,
-                            Entry::Period(agent.into(), Activity::SignedOff, None, now),
-                        );
-                    }
-                }
-                calls
-                    .into_iter()
-                    .for_each(|call| self.queue_outbound(&account.id, state, call, None));
-            });
-            phones::restore(context, &account.id).await?;
+            match self.cluster() {
+                Some(cluster) => self.follow_home(context, cluster, &account.id).await?,
+                None => self.load(context, &account.id, |_| true).await?,
+            }
         }
         let _ = self.context.set(Arc::downgrade(context));
         self.started.cancel();
         Ok(())
     }
 
+    /// Loads an account's waiting outbound calls, and the stored state of some of its agents.
+    async fn load(
+        &self,
+        context: &CallContext,
+        account: &AccountId,
+        is_wanted: impl Fn(&str) -> bool,
+    ) -> Result<(), StoreError> {
+        let (reader, directory) = (self.app.store().reader(), self.app.directory());
+        let Some(zone) = directory.account(account).map(|account| account.zone) else {
+            return Ok(());
+        };
+        let today = self.app.clock().now().day_start(zone);
+        let agents = stored::current(reader, account, today).await?;
+        let calls = queue_calls::all(reader, account).await?;
+        self.with(account, |state, now| {
+            for agent in state.routing.agents.keys().filter(|agent| is_wanted(agent)) {
+                state.acd.restore(agent, None, 0);
+            }
+            for (agent, sign_in, calls) in agents.into_iter().filter(|row| is_wanted(&row.0)) {
+                state.acd.restore(&agent, sign_in, calls);
+                if state.acd.agent(&agent).is_none_or(|view| view.activity == Activity::SignedOff) {
+                    let entry = Entry::Period(agent.into(), Activity::SignedOff, None, now);
+                    self.journal.add(account, entry);
+                }
+            }
+            let known = state.outbound_ids();
+            for call in calls.into_iter().filter(|call| !known.contains(&call.id)) {
+                self.queue_outbound(account, state, call, None);
+            }
+        });
+        phones::restore(context, account, is_wanted).await
+    }
+
     fn centres(&self) -> Vec<Arc<Account>> {
-        self.app
-            .directory()
-            .accounts()
-            .filter(|account| {
-                !account.routing.agents.is_empty() || !account.routing.queues.is_empty()
-            })
-            .cloned()
-            .collect()
+        self.app.directory().accounts().filter(|account| is_centre(account)).cloned().collect()
+    }
+
+    /// Makes this hub one of a cluster's. Call it before the engine starts.
+    pub(crate) fn join(&self, cluster: Arc<Cluster>) {
+        let _ = self.cluster.set(cluster);
+    }
+
+    pub(super) fn cluster(&self) -> Option<&Arc<Cluster>> {
+        self.cluster.get()
     }
 
     /// Accepts inbound calls and runs the ACD's timers.
@@ -136,23 +169,26 @@ impl Hub {
         let mut tick = tokio::time::interval(TICK);
         tick.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let mut changes = hub.app.directory_moves();
-        loop {
-            tokio::select! {
-                Some(incoming) = invites.recv() => inbound::receive(&context, *incoming),
-                Ok(()) = changes.changed() => hub.centres().iter().for_each(|account| drop(hub.state(&account.id))),
-                _ = tick.tick() => {
-                    let accounts: Vec<AccountId> = hub.accounts.lock().keys().cloned().collect();
-                    for account in accounts { hub.with(&account, |state, now| hub.expire_outbound(&account, state, now)); }
+        let serve = async {
+            loop {
+                tokio::select! {
+                    Some(incoming) = invites.recv() => inbound::receive(&context, *incoming),
+                    Ok(()) = changes.changed() => hub.centres().iter().for_each(|account| drop(hub.state(&account.id))),
+                    _ = tick.tick() => {
+                        let accounts: Vec<AccountId> = hub.accounts.lock().keys().cloned().collect();
+                        for account in accounts { hub.with(&account, |state, now| hub.expire_outbound(&account, state, now)); }
+                    }
                 }
             }
-        }
+        };
+        tokio::join!(serve, hub.watch_homes(&context));
     }
 
     pub(super) fn incoming(&self, call: Incoming) -> bool {
         self.is_enabled() && self.invites.try_send(Box::new(call)).is_ok()
     }
 
-    /// Whether this is the node that runs the contact centre.
+    /// Whether this node may run contact centres.
     pub(crate) fn is_enabled(&self) -> bool {
         self.app.settings().calls.contact_centre
     }
@@ -204,6 +240,8 @@ impl Hub {
         let Some(context) = self.context() else { return result };
         for effect in state.acd.settle(now) {
             match effect {
+                acd::Effect::Status(agent, _) | acd::Effect::Changed { agent, .. }
+                    if !self.serves(state, &agent) => {}
                 acd::Effect::Notify(id, notice) => {
                     context.conversations.notify(account, &id, Message::Acd(notice))
                 }

@@ -3,15 +3,17 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use yunling_app::ports::{AgentRef, Centre, Operating};
+use yunling_app::ports::{AgentRef, Centre, Operating, Pending};
 use yunling_app::{App, AppError, agents};
 use yunling_domain::centre::Destination;
 use yunling_domain::centre::acd::{Activity, AgentView, QueueView};
 use yunling_domain::centre::operation::{CallControl, Operation, Refused};
 use yunling_domain::conversation::centre::{Command, Message, Origin};
 use yunling_domain::{AccountId, ConversationId, Number, error_code};
+use yunling_store::StoreError;
 use yunling_store::centre::queue_calls::QueueCall;
 
+use super::tenure;
 use crate::calls::Hub;
 use crate::calls::centre::journal::Entry;
 use crate::calls::centre::start::Start;
@@ -22,6 +24,10 @@ use crate::calls::runtime::CentreCall;
 const STORE_TIMEOUT: Duration = Duration::from_millis(20);
 
 impl Centre for Hub {
+    fn adopt<'a>(&'a self, account: &'a AccountId) -> Pending<'a, Result<(), StoreError>> {
+        Box::pin(self.adopt_now(account))
+    }
+
     fn operate<'a>(
         &'a self,
         agent: &'a AgentRef,
@@ -100,12 +106,16 @@ impl Centre for Hub {
         })
     }
 
+    fn runs(&self, account: &AccountId) -> bool {
+        self.is_home(account)
+    }
+
     fn agent(&self, account: &AccountId, number: &str) -> Option<AgentView> {
-        self.with(account, |state, _| state.acd.agent(number))
+        self.with(account, |state, _| state.acd.agent(number)).map(tenure::shown)
     }
 
     fn agents(&self, account: &AccountId) -> Vec<AgentView> {
-        self.with(account, |state, _| state.acd.agents())
+        self.with(account, |state, _| state.acd.agents()).into_iter().map(tenure::shown).collect()
     }
 
     fn queues(&self, account: &AccountId) -> Vec<QueueView> {

@@ -1,5 +1,6 @@
 //! Call-backs and API calls: they wait in the ACD, and are dialled once an agent is reserved.
 
+use std::collections::HashSet;
 use std::sync::Arc;
 
 use yunling_domain::centre::acd::{Outbound, Ticket};
@@ -43,6 +44,11 @@ impl AccountState {
                 pending.call.id
             })
             .collect()
+    }
+
+    /// The IDs of the stored calls that are queued or being dialled.
+    pub(super) fn outbound_ids(&self) -> HashSet<ConversationId> {
+        self.outbound.values().map(|pending| pending.call.id.clone()).collect()
     }
 
     /// Applies a configuration. A queue that is created again gets its calls back.

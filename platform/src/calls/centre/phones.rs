@@ -35,6 +35,10 @@ impl Stream {
             .map(|connection| connection.page.as_str())
     }
 
+    pub(super) fn is_attached(&self) -> bool {
+        self.attached().next().is_some()
+    }
+
     /// Chooses the page that a new leg rings.
     pub(crate) fn ring(&mut self, leg: &LegId, auto_answer: bool) -> String {
         let page = self.attached().next_back().unwrap_or_default().to_owned();
@@ -140,18 +144,23 @@ impl Hub {
                 return;
             }
             state.acd.set_sip_registered(&phone.user, !bindings.is_empty());
-            self.journal
-                .add(&account, Entry::Bindings(Arc::clone(&phone.user), json!(bindings), now));
+            if self.serves(state, &phone.user) {
+                let entry = Entry::Bindings(Arc::clone(&phone.user), json!(bindings), now);
+                self.journal.add(&account, entry);
+            }
         });
     }
 }
 
 /// UDP phones stay reachable over a restart. Others register again when their connection breaks.
-pub(super) async fn restore(context: &CallContext, account: &AccountId) -> Result<(), StoreError> {
+pub(super) async fn restore(
+    context: &CallContext,
+    account: &AccountId,
+    is_wanted: impl Fn(&str) -> bool,
+) -> Result<(), StoreError> {
     let app = &context.app;
-    for (agent, bindings, at) in
-        yunling_store::centre::agents::bindings(app.store().reader(), account, context.node).await?
-    {
+    let stored = yunling_store::centre::agents::bindings(app.store().reader(), account).await?;
+    for (agent, bindings, at) in stored.into_iter().filter(|(agent, ..)| is_wanted(agent)) {
         let age_s = u32::try_from(app.clock().now().ms_since(Micros(at)).max(0) / 1_000)
             .unwrap_or(u32::MAX);
         let mut bindings: Vec<Binding> = serde_json::from_value(bindings).unwrap_or_default();

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
 use yunling_app::ports::AgentRef;
 use yunling_app::{App, AppError};
 use yunling_domain::centre::Name;
@@ -97,6 +98,8 @@ pub(crate) struct Stream {
     pub(crate) web_leg: Option<super::phones::WebLeg>,
     /// The conversation, queue and visit that a disposition applies to.
     pub(super) last_visit: Option<(ConversationId, Name, u16)>,
+    /// Cancelled when the agent's pages must reconnect to another node.
+    pub(crate) moved: CancellationToken,
 }
 
 impl Stream {
@@ -151,6 +154,12 @@ impl Stream {
 
     pub(super) fn unsubscribe(&mut self, id: u64) {
         self.connections.retain(|connection| connection.id != id);
+    }
+
+    /// Closes the pages' sockets. They reconnect to the node that serves the agent then.
+    pub(super) fn disconnect_pages(&mut self) {
+        self.connections.iter_mut().for_each(|connection| connection.events = None);
+        std::mem::take(&mut self.moved).cancel();
     }
 
     pub(crate) fn has_page(&self, page: &str) -> bool {

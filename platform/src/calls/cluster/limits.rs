@@ -1,86 +1,141 @@
-//! Limits of calls hold for all nodes on one database together: each that dials has its part of them.
+//! Keeps this node's leases on the cluster's limits of accounts and trunks.
 
+use std::collections::HashMap;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use tokio_util::sync::CancellationToken;
-use yunling_domain::admission::Part;
-use yunling_domain::{AccountId, Micros, NodeNumber};
+use futures_util::future::try_join_all;
+use yunling_domain::AccountId;
+use yunling_domain::admission::Ledger;
 use yunling_store::StoreError;
 use yunling_store::attempts::platform_side::{LinesTaken, lines_taken};
-use yunling_store::lease::{self, NodeRow};
+use yunling_store::cluster_state::Versioned;
 
+use super::takeover::TAKEOVER;
 use crate::calls::context::CallContext;
-use crate::calls::dispatch::admission::Sharing;
+use crate::calls::dispatch::admission::Holder;
+use crate::cluster::{self, Cluster, Dialler};
 
-/// How often it is looked who dials: for so long a node may take more than its part when another has started.
-const EVERY: Duration = Duration::from_secs(2);
+/// How often spare and awaited channels are reviewed.
+const TICK: Duration = Duration::from_millis(100);
+/// How often the calls of nodes without a lease are counted.
+const COUNT_EVERY: Duration = Duration::from_secs(2);
+/// A dead node's calls have been taken over by then.
+const FORGOTTEN: Duration = TAKEOVER.saturating_add(Duration::from_secs(10));
 
-/// Looks again and again until the node drains. While nobody can tell, it stays as it was.
-pub(crate) async fn watch(context: Arc<CallContext>, draining: CancellationToken) {
-    while draining.run_until_cancelled(tokio::time::sleep(EVERY)).await.is_some() {
-        if let Err(error) = look(&context).await {
-            tracing::debug!(%error, "it is not known who else dials");
+/// What is known of the other nodes apart from the ledgers.
+#[derive(Default)]
+struct Others {
+    /// Their calls, by node.
+    calls: HashMap<(String, Holder), u32>,
+    clock_offset_us: i64,
+    counted_at: Option<Instant>,
+}
+
+/// Says whether the limits are shared, and returns the nodes that share them. Call it before
+/// anything is dialled.
+pub(crate) fn look(context: &CallContext) -> Vec<Dialler> {
+    let mut others = context.hub.cluster().map(|cluster| cluster.diallers()).unwrap_or_default();
+    others.retain(|other| other.silent_for < FORGOTTEN);
+    context.admission.set_shared(!others.is_empty());
+    let live = others.iter().filter(|other| other.is_live).count();
+    metrics::gauge!("yunling_dialling_nodes").set((live + 1) as f64);
+    others
+}
+
+/// Runs until it is dropped.
+pub(crate) async fn watch(context: Arc<CallContext>) {
+    let Some(cluster) = context.hub.cluster() else { return };
+    if look(&context).iter().any(|other| other.is_live) {
+        // A node that dialled alone holds no leases until it has noticed this one.
+        tokio::time::sleep(cluster::NOTICE.saturating_sub(cluster.age())).await;
+    }
+    let mut others = Others::default();
+    loop {
+        if let Err(error) = sync(&context, cluster, &mut others).await {
+            tracing::debug!(%error, "failed to lease channels");
+            context.admission.doubt_leases();
+            tokio::time::sleep(TICK).await;
         }
+        let _ = tokio::time::timeout(TICK, context.admission.needs_lease.notified()).await;
     }
 }
 
-/// Finds out who else dials, and which lines they hold. Nothing is to be dialled before the first look.
-pub(crate) async fn look(context: &CallContext) -> Result<(), StoreError> {
-    let reader = context.app.store().reader();
-    let nodes = lease::list(reader).await?;
-    let (part, others) = part_of(context.node, &nodes, context.app.clock().now());
-    let taken = lines_taken(reader, &others).await?;
-    let (directory, mut sharing) = (context.app.directory(), Sharing::new(part));
-    for LinesTaken { account, trunk, calls } in taken {
-        let account = AccountId::new(account);
-        let above = directory.above(&account).map(|above| &above.id);
-        sharing.count(&account, above, &trunk, u32::try_from(calls).unwrap_or(u32::MAX));
+async fn sync(
+    context: &CallContext,
+    cluster: &Cluster,
+    others: &mut Others,
+) -> Result<(), StoreError> {
+    let mut nodes = look(context);
+    if cluster.is_cut_off() {
+        context.admission.doubt_leases();
+        return Ok(());
     }
-    context.admission.shares(sharing);
-    metrics::gauge!("yunling_dialling_nodes").set(part.of);
+    let holders = context.admission.due(context.app.clock().now());
+    if holders.is_empty() {
+        return Ok(());
+    }
+    if others.counted_at.is_none_or(|at| at.elapsed() >= COUNT_EVERY) {
+        *others = count(context, cluster, &nodes).await?;
+    }
+    let names: Vec<String> = holders.iter().map(Holder::ledger).collect();
+    let ledgers: Vec<Versioned<Ledger>> = cluster.state.read(&names).await?;
+    if ledgers.iter().flat_map(|it| it.value.processes()).any(|it| !cluster.may_be_running(it)) {
+        // A node that has only just started must not lose its lease.
+        cluster.refresh().await?;
+        nodes = look(context);
+    }
+    let mut synced = Vec::new();
+    for (holder, stored) in holders.iter().zip(ledgers) {
+        synced.push(sync_one(context, cluster, (&nodes, &*others), holder, stored));
+    }
+    try_join_all(synced).await.map(drop)
+}
+
+async fn sync_one(
+    context: &CallContext,
+    cluster: &Cluster,
+    (nodes, others): (&[Dialler], &Others),
+    holder: &Holder,
+    mut stored: Versioned<Ledger>,
+) -> Result<(), StoreError> {
+    let (before, ledger) = (stored.value.clone(), &mut stored.value);
+    ledger.retain(|process| cluster.may_be_running(process));
+    let is_listed = |node: &&Dialler| ledger.processes().any(|process| process == node.process);
+    let unlisted = nodes.iter().filter(|node| !is_listed(node));
+    let calls = |node: &Dialler| others.calls.get(&(node.node.clone(), holder.clone())).copied();
+    let own = (cluster.process.as_str(), unlisted.filter_map(calls).sum::<u32>());
+    let now = context.app.clock().now();
+    let grant = context.admission.plan(holder, ledger, own, now, others.clock_offset_us);
+    if stored.value == before || cluster.state.swap(&holder.ledger(), &stored).await? {
+        context.admission.commit(holder, grant, context.app.clock().now());
+    } else {
+        context.admission.needs_lease.notify_one();
+    }
     Ok(())
 }
 
-/// This node's part, and the others that dial. Nodes are in the order of their numbers. This one dials,
-/// whatever its row says.
-fn part_of(own: NodeNumber, nodes: &[NodeRow], now: Micros) -> (Part, Vec<&str>) {
-    let own = own.to_string();
-    let dials = |row: &&NodeRow| {
-        let roles = row.roles.as_deref().unwrap_or("calls");
-        row.node != own && row.until > now && roles.split(',').any(|role| role == "calls")
-    };
-    let others: Vec<&str> = nodes.iter().filter(dials).map(|row| row.node.as_str()).collect();
-    let before = others.iter().filter(|node| **node < own.as_str()).count();
-    let narrow = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
-    (Part { place: narrow(before), of: narrow(others.len()).saturating_add(1) }, others)
-}
-
-#[cfg(test)]
-mod tests {
-    #![expect(clippy::unwrap_used, reason = "tests")]
-    use super::*;
-
-    #[test]
-    fn whoever_dials_counts() {
-        let row = |node: &str, until, roles: Option<&str>| NodeRow {
-            node: node.to_owned(),
-            until: Micros(until),
-            roles: roles.map(str::to_owned),
-            version: None,
-            started_at: None,
-        };
-        let nodes = [
-            row("10000", 9, Some("api,calls")),
-            row("10001", 9, Some("workers")),
-            // Its lease has run out.
-            row("10002", 5, Some("calls")),
-            row("10003", 1, None),
-            row("10004", 9, None),
-        ];
-        for (own, place, of) in [("10000", 0, 2), ("10003", 1, 3), ("10004", 1, 2)] {
-            let own: NodeNumber = own.parse().unwrap();
-            assert_eq!(part_of(own, &nodes, Micros(5)).0, Part { place, of }, "{own}");
+async fn count(
+    context: &CallContext,
+    cluster: &Cluster,
+    nodes: &[Dialler],
+) -> Result<Others, StoreError> {
+    let (app, directory) = (&context.app, context.app.directory());
+    let nodes: Vec<&str> = nodes.iter().map(|other| other.node.as_str()).collect();
+    let mut others = Others { counted_at: Some(Instant::now()), ..Others::default() };
+    for LinesTaken { node, account, trunk, calls } in
+        lines_taken(cluster.state.connection(), &nodes).await?
+    {
+        let account = AccountId::new(account);
+        let above = directory.above(&account).map(|above| &above.id);
+        for holder in Holder::of_call(&account, above, &trunk) {
+            *others.calls.entry((node.clone(), holder)).or_default() +=
+                u32::try_from(calls).unwrap_or_default();
         }
     }
+    let asked_at = app.clock().now();
+    if let Some(database) = app.store().clock().await? {
+        others.clock_offset_us = database.0 - asked_at.0.midpoint(app.clock().now().0);
+    }
+    Ok(others)
 }

@@ -6,9 +6,12 @@ use std::collections::HashMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use anyhow::Context as _;
 use futures_util::{StreamExt, stream};
 use parking_lot::Mutex;
 use tracing::Instrument;
+use yunling_app::App;
+use yunling_app::recordings::{self, Found};
 use yunling_domain::{CallId, ConversationId, EndKind, Micros, Number, Termination};
 use yunling_store::attempts::platform_side::{GoneNode, Orphaned, orphans, release};
 use yunling_store::attempts::{self, Attempt, AttemptState};
@@ -59,9 +62,10 @@ pub(crate) type Doubtful = HashMap<i64, Attempt>;
 pub(crate) async fn inherit(
     context: &CallContext,
     from: &GoneNode,
+    expired_by: Micros,
     doubtful: &mut Doubtful,
 ) -> Result<Vec<Interrupted>, StoreError> {
-    let (dead, node, now) = (from.clone(), context.node, context.app.clock().now());
+    let (dead, node) = (from.clone(), context.node);
     let seen = Arc::<Mutex<Vec<Attempt>>>::default();
     let seen_inside = Arc::clone(&seen);
     let written = context
@@ -70,7 +74,7 @@ pub(crate) async fn inherit(
         .writer()
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
-                let left = attempts::platform_side::inherit(tx, &dead, node, now).await?;
+                let left = attempts::platform_side::inherit(tx, &dead, node, expired_by).await?;
                 release(tx, node, &never_invited(&left), DUE_AS_THEY_WERE).await?;
                 *seen_inside.lock() = left;
                 Ok::<_, StoreError>(())
@@ -93,6 +97,12 @@ pub(crate) async fn inherit(
         "the calls of a node that is gone are taken over"
     );
     context.app.poke().dispatcher();
+    // Before the CDRs, which link to the recordings.
+    if !left.is_empty()
+        && let Err(error) = settle_recordings(&context.app, &from.node).await
+    {
+        tracing::warn!(error = format!("{error:#}"), "failed to publish a dead node's recordings");
+    }
     Ok(interrupted(context, left))
 }
 
@@ -121,6 +131,25 @@ pub(crate) async fn settle(
     ours.sort_unstable();
     let ours = ours.iter().filter_map(|id| doubtful.remove(id)).collect();
     Ok(interrupted(context, ours))
+}
+
+/// Repairs and publishes what a dead process of `node` was recording. A recording whose file is not
+/// on this node's disk is marked as failed.
+pub(crate) async fn settle_recordings(app: &App, node: &str) -> anyhow::Result<()> {
+    let root = app.settings().recordings.folder();
+    let folder = root.join(node);
+    let repaired = tokio::task::spawn_blocking(move || yunling_switch::repair(&folder))
+        .await
+        .context("recordings: the repair failed")?
+        .with_context(|| format!("recordings.folder {}: cannot be read", root.display()))?;
+    let found: Vec<_> = repaired
+        .into_iter()
+        .map(|one| Found { path: one.path, duration_ms: one.duration_ms, octets: one.octets })
+        .collect();
+    recordings::settle(app, node, &found)
+        .await
+        .context("recordings: failed to publish those that a crash interrupted")?;
+    Ok(())
 }
 
 /// Their time is long past.

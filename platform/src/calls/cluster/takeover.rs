@@ -3,42 +3,82 @@
 
 use std::collections::HashSet;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use tokio_util::sync::CancellationToken;
 use yunling_store::StoreError;
 use yunling_store::attempts::platform_side::{GoneNode, gone_nodes};
 
 use super::recovery::{self, Doubtful};
+use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 
-/// How often it is looked for such calls: a node that lives has renewed its number by then.
+/// How long a node's lease must stand still before its calls are taken over.
+pub(super) const TAKEOVER: Duration = Duration::from_secs(30);
+/// How often calls are searched for whose node this one never saw alive.
 #[cfg(not(test))]
-const EVERY: Duration = Duration::from_secs(30);
-/// Tests do not wait so long.
+const EVERY: Duration = TAKEOVER;
 #[cfg(test)]
-const EVERY: Duration = Duration::from_millis(500);
+const EVERY: Duration = TICK;
+const TICK: Duration = Duration::from_millis(500);
 
-/// Looks for them until the node drains.
+/// Runs until the node drains.
 ///
-/// A node is taken for gone when two looks in a row find it so, with the same lease: after the database was
-/// away nobody's holds, where clocks differ another node's seems to have run out long ago, and whoever
-/// lives renews it within a second all the same.
+/// A node is dead when its lease has stood still for [`TAKEOVER`]: either the cluster has watched it
+/// that long, or two searches in a row find the same expired lease. Expiry alone proves nothing
+/// after a database outage, or when clocks differ.
 pub(crate) async fn watch(context: Arc<CallContext>, draining: CancellationToken) {
     let (mut missed, mut doubtful) = (HashSet::new(), Doubtful::new());
-    while draining.run_until_cancelled(tokio::time::sleep(EVERY)).await.is_some() {
-        missed = Box::pin(look(&context, &missed, &mut doubtful)).await.unwrap_or_else(|error| {
-            tracing::warn!(%error, "it was not looked for calls of nodes that are gone");
-            HashSet::new()
-        });
+    let (mut searched_at, mut settled) = (Instant::now(), HashSet::new());
+    while draining.run_until_cancelled(tokio::time::sleep(TICK)).await.is_some() {
+        let mut silent = context.hub.cluster().map(|it| it.diallers()).unwrap_or_default();
+        silent.retain(|other| other.silent_for >= TAKEOVER);
+        settled.retain(|process| silent.iter().any(|other| other.process == *process));
+        for dead in silent {
+            if settled.contains(&dead.process) {
+                continue;
+            }
+            match Box::pin(take_over(&context, &dead.node, &mut doubtful)).await {
+                Ok(()) => _ = settled.insert(dead.process),
+                Err(error) => {
+                    tracing::warn!(%error, node = dead.node, "failed to take over a dead node")
+                }
+            }
+        }
+        if searched_at.elapsed() >= EVERY {
+            missed =
+                Box::pin(search(&context, &missed, &mut doubtful)).await.unwrap_or_else(|error| {
+                    tracing::warn!(%error, "failed to scan for calls of dead nodes");
+                    HashSet::new()
+                });
+            searched_at = Instant::now();
+        }
     }
 }
 
-/// Takes over what nodes left that the look before has missed already. Gives those that are missed now.
+/// Takes over a node that the cluster has watched, without waiting for its calls' own leases.
+async fn take_over(
+    context: &CallContext,
+    node: &str,
+    doubtful: &mut Doubtful,
+) -> Result<(), StoreError> {
+    let expired_by = context.app.clock().now().plus_ms(LEASE_MS);
+    let gone = gone_nodes(context.app.store().reader(), context.node, expired_by).await?;
+    // The lease is compared again in the write, so it must be the one that was seen standing still.
+    let Some(cluster) = context.hub.cluster() else { return Ok(()) };
+    cluster.refresh().await?;
+    for dead in gone.iter().filter(|gone| gone.node == node && !cluster.is_live(node)) {
+        let interrupted = recovery::inherit(context, dead, expired_by, doubtful).await?;
+        recovery::end_all(context, interrupted).await;
+    }
+    Ok(())
+}
+
+/// Takes over the nodes that the last search missed too, and returns those that are missed now.
 ///
-/// Where the connection was lost during the commit of that, the calls may be this node's, which renews them:
-/// nobody else would ever take them for left behind. So the next look asks for them first.
-async fn look(
+/// If the connection was lost during a takeover's commit, the calls may be this node's, and no other
+/// would ever take them. So each search settles those first.
+async fn search(
     context: &CallContext,
     missed: &HashSet<GoneNode>,
     doubtful: &mut Doubtful,
@@ -48,7 +88,7 @@ async fn look(
     let (reader, now) = (context.app.store().reader(), context.app.clock().now());
     let gone: HashSet<_> = gone_nodes(reader, context.node, now).await?.into_iter().collect();
     for node in gone.intersection(missed) {
-        let interrupted = recovery::inherit(context, node, doubtful).await?;
+        let interrupted = recovery::inherit(context, node, now, doubtful).await?;
         recovery::end_all(context, interrupted).await;
     }
     Ok(gone)

@@ -7,13 +7,16 @@ use parking_lot::Mutex;
 use yunling_app::config::directory::{Account, Trunk};
 use yunling_app::ports::TrunkLoads;
 use yunling_domain::Fault;
-use yunling_domain::admission::{Gauge, Limits, Part, Wait, try_take_all};
+use yunling_domain::admission::{Gauge, Lease, Limits, Shortage, Wait, try_take_all};
 use yunling_domain::policy::Rule;
 use yunling_domain::{AccountId, Micros};
 
+/// When a call that waits for a lease asks again.
+const LEASE_POLL_MS: i64 = 5;
+
 /// Whose gauge it is.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-enum Holder {
+pub(crate) enum Holder {
     Account(Arc<str>),
     Trunk(Arc<str>),
     /// The pace of an account's batches.
@@ -25,63 +28,18 @@ enum Holder {
 /// The gauges.
 #[derive(Default)]
 pub(crate) struct Admission {
-    gauges: Mutex<HashMap<Holder, Gauge>>,
-    /// What this node may have of every limit.
-    sharing: Mutex<Sharing>,
+    pub(super) gauges: Mutex<Gauges>,
+    /// Notified when a lease should be changed at once.
+    pub(crate) needs_lease: tokio::sync::Notify,
     /// Told whenever a permit comes back: calls that waited may start.
     pub(crate) released: tokio::sync::Notify,
 }
 
-/// This node among those that dial.
-#[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Sharing {
-    part: Part,
-    /// Calls that the others had up at the last look.
-    elsewhere: HashMap<Holder, u32>,
-}
-
-impl Default for Sharing {
-    fn default() -> Self {
-        Self::new(Part::WHOLE)
-    }
-}
-
-impl Sharing {
-    pub(crate) fn new(part: Part) -> Self {
-        Self { part, elsewhere: HashMap::new() }
-    }
-
-    /// Counts calls of another node. `above` is the account above a sub-account.
-    pub(crate) fn count(
-        &mut self,
-        account: &AccountId,
-        above: Option<&AccountId>,
-        trunk: &str,
-        calls: u32,
-    ) {
-        for holder in Holder::of_call(account, above, trunk) {
-            let count = self.elsewhere.entry(holder).or_default();
-            *count = count.saturating_add(calls);
-        }
-    }
-
-    /// [`Share::of`] this node's part of the limits. Lines of it that others hold count as taken, so that a
-    /// batch leaves as many free as ever.
-    fn wanted(
-        &self,
-        share: Share,
-        holder: Holder,
-        batches: fn(Arc<str>) -> Holder,
-        limits: Limits,
-    ) -> Vec<Wanted> {
-        let elsewhere = self.elsewhere.get(&holder).copied().unwrap_or_default();
-        let held = self.part.held_by_others(limits, elsewhere);
-        let mut wanted = share.of(holder, batches, self.part.share(limits));
-        for one in &mut wanted {
-            one.below = one.below.or(one.limits.max_calls).map(|most| most.saturating_sub(held));
-        }
-        wanted
-    }
+#[derive(Default)]
+pub(super) struct Gauges {
+    pub(super) by_holder: HashMap<Holder, Gauge>,
+    /// This node's leases, while other nodes share the limits.
+    pub(super) leases: Option<HashMap<Holder, Lease>>,
 }
 
 /// One call's share of an account's and a trunk's limits, or of a trunk's alone.
@@ -119,6 +77,8 @@ pub(crate) struct Full {
     pub(crate) waits_for: WaitsFor,
     /// When to ask again; absent: when a permit comes back.
     pub(crate) until: Option<Micros>,
+    /// The limit may not be reached: the cluster is being asked.
+    pub(crate) is_leasing: bool,
 }
 
 /// What a call that cannot start waits for.
@@ -154,22 +114,6 @@ impl Full {
 }
 
 impl Admission {
-    /// From now on this node has that part of every limit. Calls that are up stay up.
-    pub(crate) fn shares(&self, sharing: Sharing) {
-        let mut known = self.sharing.lock();
-        if sharing.part != known.part {
-            tracing::info!(
-                nodes = sharing.part.of,
-                "limits of calls are shared among the nodes that dial"
-            );
-        }
-        if sharing != *known {
-            *known = sharing;
-            // What waited may start, where others have gone or have left lines.
-            self.released.notify_one();
-        }
-    }
-
     /// A call of these `accounts` (its own, and the one above a sub-account: all of them together have
     /// no more than that one) over `trunk`: takes from every gauge concerned or from none.
     pub(crate) fn take(
@@ -179,13 +123,13 @@ impl Admission {
         share: Share,
         now: Micros,
     ) -> Result<Permit, Full> {
-        let (sharing, mut wanted) = (self.sharing.lock(), Vec::new());
+        let mut wanted = Vec::new();
         for account in accounts {
             let holder = Holder::Account(account.id.as_str().into());
-            wanted.extend(sharing.wanted(share, holder, Holder::AccountBatches, account.limits));
+            wanted.extend(share.of(holder, Holder::AccountBatches, account.limits));
         }
         let holder = Holder::Trunk(Arc::clone(&trunk.name));
-        wanted.extend(sharing.wanted(share, holder, Holder::TrunkBatches, trunk.limits));
+        wanted.extend(share.of(holder, Holder::TrunkBatches, trunk.limits));
         self.take_each(&wanted, now)
     }
 
@@ -197,7 +141,7 @@ impl Admission {
         now: Micros,
     ) -> Result<Permit, Full> {
         let holder = Holder::Trunk(Arc::clone(&trunk.name));
-        let wanted = self.sharing.lock().wanted(share, holder, Holder::TrunkBatches, trunk.limits);
+        let wanted = share.of(holder, Holder::TrunkBatches, trunk.limits);
         self.take_each(&wanted, now)
     }
 
@@ -210,7 +154,7 @@ impl Admission {
         trunk: &str,
     ) -> Permit {
         let held = Holder::of_call(account, above, trunk);
-        let mut gauges = self.gauges.lock();
+        let gauges = &mut self.gauges.lock().by_holder;
         for holder in &held {
             let gauge =
                 gauges.entry(holder.clone()).or_insert_with(|| Gauge::new(Limits::default()));
@@ -221,7 +165,7 @@ impl Admission {
     }
 
     fn take_each(self: &Arc<Self>, wanted: &[Wanted], now: Micros) -> Result<Permit, Full> {
-        let mut gauges = self.gauges.lock();
+        let Gauges { by_holder: gauges, leases } = &mut *self.gauges.lock();
         for Wanted { holder, limits, .. } in wanted {
             let gauge = gauges.entry(holder.clone()).or_insert_with(|| Gauge::new(*limits));
             if gauge.limits() != *limits {
@@ -230,10 +174,31 @@ impl Admission {
         }
         for Wanted { holder, below, .. } in wanted {
             let Some(gauge) = gauges.get(holder) else { continue };
-            let is_full = below.is_some_and(|below| gauge.in_use() >= below);
-            if let Err(wait) = if is_full { Err(Wait::ForRelease) } else { gauge.check(now) } {
-                let waits_for = WaitsFor::Line(holder.name().to_owned());
-                return Err(Full { waits_for, until: until(wait) });
+            let lease = leases.as_mut().and_then(|leases| leases.get_mut(holder));
+            let elsewhere = lease.as_ref().map_or(0, |lease| lease.elsewhere());
+            if below.is_some_and(|below| gauge.in_use().saturating_add(elsewhere) >= below) {
+                if let Some(lease) = lease {
+                    lease.watch(now);
+                }
+                return Err(holder.full(Shortage::Wait(Wait::ForRelease), now));
+            }
+            gauge.check(now).map_err(|wait| holder.full(Shortage::Wait(wait), now))?;
+        }
+        if let Some(leases) = leases {
+            // Channels first, in one order on all nodes: a call start expires while it waits.
+            for check in [Lease::check_line, Lease::check_rate] {
+                for Wanted { holder, limits, .. } in wanted {
+                    let lease = leases.entry(holder.clone()).or_default();
+                    if let Err(shortage) = check(lease, *limits, now) {
+                        if shortage == Shortage::Leasing {
+                            self.needs_lease.notify_one();
+                        }
+                        return Err(holder.full(shortage, now));
+                    }
+                }
+            }
+            for Wanted { holder, .. } in wanted {
+                leases.entry(holder.clone()).or_default().take(now);
             }
         }
         for Wanted { holder, .. } in wanted {
@@ -265,25 +230,43 @@ impl Share {
     }
 }
 
-fn until(wait: Wait) -> Option<Micros> {
-    match wait {
-        Wait::ForRelease => None,
-        Wait::Until(at) => Some(at),
-    }
-}
-
 impl TrunkLoads for Admission {
     fn calls(&self, trunk: &str) -> u32 {
-        self.gauges.lock().get(&Holder::Trunk(trunk.into())).map_or(0, Gauge::in_use)
+        self.gauges.lock().by_holder.get(&Holder::Trunk(trunk.into())).map_or(0, Gauge::in_use)
     }
 }
 
 impl Holder {
     /// Those whose lines a call takes.
-    fn of_call(account: &AccountId, above: Option<&AccountId>, trunk: &str) -> Vec<Self> {
+    pub(crate) fn of_call(
+        account: &AccountId,
+        above: Option<&AccountId>,
+        trunk: &str,
+    ) -> Vec<Self> {
         let accounts = std::iter::once(account).chain(above);
         let accounts = accounts.map(|account| Self::Account(account.as_str().into()));
         accounts.chain([Self::Trunk(trunk.into())]).collect()
+    }
+
+    /// The name of its ledger.
+    pub(crate) fn ledger(&self) -> String {
+        let kind = match self {
+            Self::Account(_) => "account",
+            Self::Trunk(_) => "trunk",
+            Self::AccountBatches(_) => "account-batches",
+            Self::TrunkBatches(_) => "trunk-batches",
+        };
+        format!("{kind}/{}", self.key())
+    }
+
+    fn full(&self, shortage: Shortage, now: Micros) -> Full {
+        let until = match shortage {
+            Shortage::Leasing => Some(now.plus_ms(LEASE_POLL_MS)),
+            Shortage::Wait(Wait::Until(at)) => Some(at),
+            Shortage::Wait(Wait::ForRelease) => None,
+        };
+        let waits_for = WaitsFor::Line(self.name().to_owned());
+        Full { waits_for, until, is_leasing: shortage == Shortage::Leasing }
     }
 
     /// A trunk's calls as a figure. Accounts have none: figures carry no tenants.
@@ -336,9 +319,13 @@ impl Admission {
     fn give_back(&self, held: &[Holder]) {
         let mut gauges = self.gauges.lock();
         for holder in held {
-            if let Some(gauge) = gauges.get_mut(holder) {
-                gauge.release();
-                holder.show(gauge.in_use());
+            let Some(gauge) = gauges.by_holder.get_mut(holder) else { continue };
+            gauge.release();
+            holder.show(gauge.in_use());
+            let is_limited = gauge.limits().max_calls.is_some();
+            let lease = gauges.leases.as_mut().and_then(|leases| leases.get_mut(holder));
+            if is_limited && lease.is_some_and(Lease::release) {
+                self.needs_lease.notify_one();
             }
         }
         drop(gauges);
@@ -354,6 +341,8 @@ impl Drop for Permit {
 
 #[cfg(test)]
 mod tests {
+    use yunling_domain::admission::Ledger;
+
     use super::*;
 
     const LIMITS: Limits = Limits { max_calls: Some(10), max_cps: None };
@@ -400,15 +389,20 @@ mod tests {
     fn a_batch_of_a_node_that_joins_leaves_room_too() {
         // (calls of the other node, share, calls that start)
         for (elsewhere, share, expected) in
-            [(5, BATCH, 4), (7, BATCH, 2), (9, BATCH, 0), (9, Share::Whole, 1)]
+            [(4, BATCH, 4), (7, BATCH, 1), (9, BATCH, 0), (9, Share::Whole, 1)]
         {
-            let mut sharing = Sharing::new(Part { place: 1, of: 2 });
-            sharing.count(&AccountId::new("a"), None, "t", elsewhere);
-            let wanted =
-                sharing.wanted(share, Holder::Trunk("t".into()), Holder::TrunkBatches, LIMITS);
-            let admission = Arc::<Admission>::default();
-            let permits: Vec<Permit> =
-                (0..10).filter_map(|_| admission.take_each(&wanted, Micros(0)).ok()).collect();
+            let wanted = share.of(Holder::Trunk("t".into()), Holder::TrunkBatches, LIMITS);
+            let (admission, mut ledger) = (Arc::<Admission>::default(), Ledger::default());
+            admission.set_shared(true);
+            let mut permits = Vec::new();
+            for _ in 0..30 {
+                permits.extend(admission.take_each(&wanted, Micros(0)));
+                for holder in admission.due(Micros(0)) {
+                    let grant =
+                        admission.plan(&holder, &mut ledger, ("a", elsewhere), Micros(0), 0);
+                    admission.commit(&holder, grant, Micros(0));
+                }
+            }
             assert_eq!(permits.len(), expected, "{share:?} beside {elsewhere}");
         }
     }
@@ -418,7 +412,8 @@ mod tests {
         let (_, admission, mut permits) = started(&[BATCH; 8]);
         let wanted = BATCH.of(Holder::Trunk("t".into()), Holder::TrunkBatches, LIMITS);
         let full = admission.take_each(&wanted, Micros(0)).err();
-        assert_eq!(full, Some(Full { waits_for: WaitsFor::Line("t".into()), until: None }));
+        let waits_for = WaitsFor::Line("t".into());
+        assert_eq!(full, Some(Full { waits_for, until: None, is_leasing: false }));
         permits.pop();
         assert!(admission.take_each(&wanted, Micros(0)).is_ok());
     }

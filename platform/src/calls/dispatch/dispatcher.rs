@@ -349,6 +349,11 @@ impl Dispatcher {
                     self.waiting.served(&row.attempt.queued.account);
                     self.start(row, passed);
                 }
+                Verdict::Wait(limit) if limit.is_leasing => {
+                    row.until = limit.until;
+                    full.insert(origin, limit);
+                    self.waiting.put(row);
+                }
                 Verdict::Wait(limit) => {
                     if row.waited_for.as_ref().is_none_or(|before| before.limit() != limit.limit())
                     {
@@ -419,7 +424,7 @@ impl Dispatcher {
 
     /// Starts a click's conversation with the line that was reserved for it. It waits for none: at a
     /// limit it is ended at once (RESOLUTIONS, at its limit).
-    fn start_click_to_call(&self, row: Waiter, directory: &Directory, now: Micros) {
+    fn start_click_to_call(&mut self, row: Waiter, directory: &Directory, now: Micros) {
         let Waiter { attempt, log, .. } = row;
         if attempt.cancelled_at.is_some() {
             return self.end_cancelled(attempt, log);
@@ -438,6 +443,15 @@ impl Dispatcher {
                 );
                 self.running.spawn(run);
                 return;
+            }
+            Verdict::Wait(full) if full.is_leasing => {
+                self.context.conversations.postpone(&attempt.queued.conversation_id, &registration);
+                return self.waiting.put(Waiter {
+                    attempt,
+                    log,
+                    until: full.until,
+                    waited_for: None,
+                });
             }
             Verdict::Wait(full) => (full.limit().to_owned(), full.expiry().1),
             Verdict::Refuse { code, rule } => (rule.to_owned(), code.fault),

@@ -113,7 +113,7 @@ impl Gate {
         match policy::decide(&facts, now) {
             // It was accepted, so it waits for one of them to come up.
             Decision::Refuse { rule: Rule::TrunksDown, .. } => {
-                Verdict::Wait(Full { waits_for: WaitsFor::Trunks, until: None })
+                Verdict::Wait(Full { waits_for: WaitsFor::Trunks, until: None, is_leasing: false })
             }
             Decision::Refuse { code, rule } => refuse(code, rule.name()),
             Decision::Defer { rule, until } => Verdict::Defer { rule, until },
@@ -174,6 +174,8 @@ impl Gate {
         for (index, trunk) in trunks.iter().enumerate() {
             match self.admission.take(accounts, trunk, share, now) {
                 Ok(permit) => return Ok((permit, index)),
+                // The preferred trunk may have room.
+                Err(full) if full.is_leasing => return Err(Some(full)),
                 Err(full) => {
                     let sooner = match &soonest {
                         None => true,

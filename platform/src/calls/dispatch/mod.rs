@@ -4,5 +4,6 @@ pub(super) mod admission;
 pub(super) mod dispatcher;
 pub(super) mod gate;
 pub(super) mod halted;
+mod leases;
 pub(super) mod requeue;
 pub(super) mod waiting;

@@ -18,13 +18,20 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
     let mut in_doubt = false;
     loop {
         let due_at = context.app.clock().now().plus_ms(NOT_STARTED_PAUSE_MS);
-        let (node, id) = (context.node, attempt.id);
+        let (node, id, row) = (context.node, attempt.id, attempt.queued.clone());
+        // A queue campaign's call belongs on the node that has the agents.
+        let home = row.info.as_ref().and_then(|_| context.hub.home_elsewhere(&row.account));
         let writer = context.app.store().writer();
         let released = writer
             .write(Lane::Live, move |tx| {
-                Box::pin(
-                    async move { attempts::platform_side::release(tx, node, &[id], due_at).await },
-                )
+                Box::pin(async move {
+                    let released =
+                        attempts::platform_side::release(tx, node, &[id], due_at).await?;
+                    if let Some(home) = &home {
+                        attempts::pin(tx, &row.account, &row.call_id, home).await?;
+                    }
+                    Ok::<_, StoreError>(released)
+                })
             })
             .await;
         // Told apart from a row that another node has by now, which must get no record of ours.

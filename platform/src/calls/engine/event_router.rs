@@ -9,7 +9,7 @@ use parking_lot::RwLock;
 use tokio::sync::mpsc;
 use yunling_app::conversations::sip_trace::SipTraces;
 use yunling_app::{App, agents};
-use yunling_switch_contract::{Binding, Incoming, PhoneId};
+use yunling_switch_contract::{Binding, Incoming, PhoneId, Routed, Unrouted};
 use yunling_switch_contract::{
     Event, EventKind, EventSink, Owner, SipTrace, TrunkEvent, TrunkTrace,
 };
@@ -116,6 +116,10 @@ impl EventSink for EventRouter {
 
     fn incoming(&self, call: Incoming) -> bool {
         self.hub.get().is_some_and(|hub| hub.incoming(call))
+    }
+
+    fn route(&self, request: &Unrouted<'_>) -> Routed {
+        self.hub.get().map_or(Routed::Here, |hub| hub.route_sip(request))
     }
 
     fn is_account(&self, account: &str) -> bool {

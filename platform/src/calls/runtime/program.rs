@@ -51,7 +51,7 @@ pub(super) async fn load(
     passed: &Passed,
 ) -> Result<Program, NotStarted> {
     // A queue campaign's call is left to the node that has the agents.
-    if row.info.is_some() && !app.settings().calls.contact_centre {
+    if row.info.is_some() && !app.centre().is_some_and(|centre| centre.runs(&row.account)) {
         return Err(NotStarted::Retry);
     }
     let loaded = async {

@@ -171,6 +171,24 @@ impl ConversationRegistry {
         });
     }
 
+    /// Takes back a registration whose row must wait a moment longer.
+    pub(crate) fn postpone(&self, id: &ConversationId, registration: &Registration) {
+        self.wait_again(id, &registration.live);
+    }
+
+    /// How many of an account's contact-centre calls have not been connected to anybody yet.
+    pub(crate) fn unbridged(&self, account: &AccountId) -> usize {
+        let is_unbridged = |live: &&Arc<Live>| {
+            live.account == *account
+                && live.uses_acd.load(std::sync::atomic::Ordering::Relaxed)
+                && matches!(
+                    live.view.lock().phase,
+                    ConversationPhase::Caller | ConversationPhase::Callee
+                )
+        };
+        self.entries.lock().live.values().filter(is_unbridged).count()
+    }
+
     pub(crate) fn is_any_live(&self) -> bool {
         !self.entries.lock().live.is_empty()
     }

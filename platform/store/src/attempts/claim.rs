@@ -1,8 +1,26 @@
 use sea_orm::{ConnectionTrait, EntityTrait, FromQueryResult, Statement, Value as SqlValue};
-use yunling_domain::{AccountId, Micros, NodeNumber};
+use yunling_domain::{AccountId, CallId, Micros, NodeNumber};
 
 use super::{Attempt, AttemptLane, Outlook, outlook, read_all};
 use crate::{StoreError, backend::among, entity::attempt::Entity};
+
+/// How long a row that is due waits for the node that it is pinned to.
+const PINNED_MS: i64 = 1_500;
+
+/// Gives a node the first claim on a queued row.
+///
+/// # Errors
+/// Those of a write.
+pub async fn pin(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    call: &CallId,
+    node: &str,
+) -> Result<(), StoreError> {
+    let sql = "UPDATE attempt SET node = ? WHERE call_id = ? AND account = ? AND state = 0";
+    let values = vec![node.into(), call.as_str().into(), account.as_str().into()];
+    crate::backend::execute(tx, sql, values).await.map(drop)
+}
 
 /// What a dispatcher asks for.
 #[derive(Debug, Clone)]
@@ -113,8 +131,15 @@ async fn take_lane(
             let rows = take(
                 tx,
                 claim,
-                "lane = ? AND account = ? AND due_at <= ? ORDER BY due_at, id",
-                vec![(lane as i16).into(), account.as_str().into(), claim.now.0.into()],
+                "lane = ? AND account = ? AND due_at <= ? \
+                 AND (node IS NULL OR node = ? OR due_at <= ?) ORDER BY due_at, id",
+                vec![
+                    (lane as i16).into(),
+                    account.as_str().into(),
+                    claim.now.0.into(),
+                    claim.node.to_string().into(),
+                    claim.now.plus_ms(-PINNED_MS).0.into(),
+                ],
                 wanted,
             )
             .await?;

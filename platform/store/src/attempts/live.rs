@@ -53,6 +53,8 @@ pub async fn under_way_to(
 /// How many calls of one account are up on one trunk.
 #[derive(Debug, Clone, PartialEq, Eq, FromQueryResult)]
 pub struct LinesTaken {
+    /// The node that carries them.
+    pub node: String,
     /// Whose calls they are.
     pub account: String,
     /// The trunk's name.
@@ -74,8 +76,8 @@ pub async fn lines_taken(
     }
     // The first is the condition of the partial index, word for word.
     let sql = format!(
-        "SELECT account, trunk, COUNT(*) AS calls FROM attempt WHERE state IN (1, 2, 3) \
-         AND node IN ({}) AND trunk IS NOT NULL AND left_as IS NULL GROUP BY account, trunk",
+        "SELECT node, account, trunk, COUNT(*) AS calls FROM attempt WHERE state IN (1, 2, 3) \
+         AND node IN ({}) AND trunk IS NOT NULL AND left_as IS NULL GROUP BY node, account, trunk",
         vec!["?"; nodes.len()].join(", ")
     );
     let values = nodes.iter().map(|node| (*node).into()).collect();

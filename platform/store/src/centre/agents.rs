@@ -104,12 +104,26 @@ pub async fn set_bindings(
         .map(drop)
 }
 
-/// Each agent's bindings at a node, and when they were stored.
+/// Each agent's newest bindings, and when they were stored.
 pub async fn bindings(
     connection: &impl ConnectionTrait,
     account: &AccountId,
-    node: NodeNumber,
 ) -> Result<Vec<(String, Value, i64)>, StoreError> {
-    let sql = "SELECT agent, bindings, updated_at FROM registration WHERE node = ? AND account = ?";
-    backend::query(connection, sql, values![node.to_string(), account.as_str()]).await
+    let sql = "SELECT agent, bindings, updated_at FROM registration WHERE account = ? \
+               ORDER BY agent, updated_at DESC";
+    let mut rows: Vec<(String, Value, i64)> =
+        backend::query(connection, sql, values![account.as_str()]).await?;
+    rows.dedup_by(|older, newest| older.0 == newest.0);
+    Ok(rows)
+}
+
+/// The agents who have a live leg on another node.
+pub async fn in_calls_elsewhere(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    own: NodeNumber,
+) -> Result<Vec<String>, StoreError> {
+    let sql = "SELECT DISTINCT info ->> 'agent' FROM attempt WHERE state IN (1, 2, 3) \
+               AND account = ? AND node <> ? AND ended_at IS NULL AND info ->> 'agent' IS NOT NULL";
+    backend::query(connection, sql, values![account.as_str(), own.to_string()]).await
 }

@@ -99,11 +99,20 @@ pub(crate) async fn start(account: Value) -> TalkWorld {
 
 /// As [`start`]; `change` then edits the whole document.
 pub(crate) async fn start_with(account: Value, change: impl Fn(&mut Value)) -> TalkWorld {
+    start_configured(&json!({}), account, change).await
+}
+
+/// As [`start_with`], with `settings` merged over the node's.
+pub(crate) async fn start_configured(
+    settings: &Value,
+    account: Value,
+    change: impl Fn(&mut Value),
+) -> TalkWorld {
     let to = match account.get("flows") {
         Some(_) => json!({ "flow": "main" }),
         None => json!({ "queue": "support" }),
     };
-    let world = TalkWorld::start(super::campaign::always(), |document| {
+    let world = TalkWorld::start(merged(super::campaign::always(), settings), |document| {
         let own = &mut document["accounts"][0];
         let application = &mut own["applications"][0];
         for (field, path) in [("agent_url", AGENT_PATH), ("recording_url", "/recording")] {

@@ -55,6 +55,19 @@ impl Node {
         Self::start_in(folder, ALL, &url, &json!({ "node": number }), tenant).await
     }
 
+    /// Starts node 10001 with this node's resources, and waits until this one has noticed it.
+    pub(crate) async fn add_second(&self) -> Self {
+        let tenant = std::fs::read(self.folder().join("tenant.yaml")).unwrap();
+        let second =
+            Self::start_beside(self, "10001", &serde_json::from_slice(&tenant).unwrap()).await;
+        let deadline = Instant::now() + PATIENCE;
+        while !self.metrics().await.contains("yunling_dialling_nodes 2") {
+            assert!(Instant::now() < deadline, "the second node was not noticed");
+            tokio::time::sleep(LOOK).await;
+        }
+        second
+    }
+
     async fn start_in(
         folder: TempDir,
         roles: &'static str,

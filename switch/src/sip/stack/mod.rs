@@ -257,6 +257,15 @@ impl Stack {
         self.watched.by(watch);
     }
 
+    /// Handles a datagram as if it had come from `source` to our socket.
+    pub(crate) fn inject(&self, datagram: &[u8], source: SocketAddr) {
+        if let Some(from) = self.udp_target(source)
+            && let datagrams::Read::Message(message) = datagrams::read(datagram, source)
+        {
+            self.dispatch.message(message, from, self.listeners[from.listener].local);
+        }
+    }
+
     /// What each socket is really bound to.
     pub(crate) fn addresses(&self) -> Vec<(Transport, SocketAddr)> {
         self.listeners.iter().map(|listener| (listener.transport, listener.local)).collect()

@@ -144,6 +144,9 @@ async fn on_disk(
 ) -> Result<Bytes, AppError> {
     // Nodes may share their folder.
     let path = file::path(app, export);
+    if !tokio::fs::try_exists(&path).await.unwrap_or(false) {
+        app.forward_to(node)?;
+    }
     let unreadable = |error: std::io::Error| {
         let (path, refusal) = (path.display(), AppError::new(RECORDING_STORE_UNAVAILABLE));
         if error.kind() == ErrorKind::NotFound && *node != app.settings().node.0.to_string() {

@@ -93,6 +93,12 @@ async fn decide_and_store(
     });
     let (account, application) = found.ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let checked = validate::click(request, application, envelope.page.as_ref())?;
+    // A call to an agent's phone runs where the agent is, so that the ACD knows of it.
+    let parties = [&checked.caller, &checked.callee];
+    match parties.iter().find_map(|number| account.agent_phones.agent_at(&number.stored())) {
+        Some(agent) => app.forward_to_centre(&account.id, Some(agent.as_str())).await?,
+        None => app.forward_to_dialler()?,
+    }
 
     let now = app.clock().now();
     let pool = ("callerCliPool", checked.caller_pool.as_deref());

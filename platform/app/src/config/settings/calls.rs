@@ -42,7 +42,7 @@ pub struct Calls {
     pub national_calendar: Arc<Calendar>,
     /// How long shutdown waits for calls to end, seconds.
     pub drain_s: u32,
-    /// Whether this node runs the contact centre. In a cluster, exactly one node may.
+    /// Whether this node may run accounts' contact centres.
     pub contact_centre: bool,
     /// Area codes by mobile prefix, for trunks with `home_area`. They override the built-in table.
     pub mobile_areas: BTreeMap<String, Parsed<AreaCode>>,

@@ -141,6 +141,8 @@ pub struct Http {
     pub listen: SocketAddr,
     /// How others reach this server; the base of links that go out. Default: from `listen`.
     pub public_url: Option<Parsed<url::Url>>,
+    /// How the other nodes of a cluster reach `listen`. Default: derived from `listen`.
+    pub node_url: Option<Parsed<url::Url>>,
     /// A separate address for `/metrics`, which `listen` then does not serve.
     pub metrics_listen: Option<Parsed<SocketAddr>>,
     /// The reverse proxies in front, whose `X-Forwarded-For` says from where a request comes.

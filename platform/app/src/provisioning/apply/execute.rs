@@ -81,6 +81,7 @@ pub async fn apply(
     options: Options,
 ) -> Result<Report, ApplyError> {
     for _ in 0..MOST_TRIES {
+        let planned_at = resources::config_version(app.store().reader()).await?;
         let plan = plan(app, files, options).await?;
         if !plan.problems.is_empty() {
             return Err(ApplyError::Problems(Box::new(plan)));
@@ -88,8 +89,13 @@ pub async fn apply(
         if plan.is_empty() {
             return Ok(Report { plan, minted: Vec::new() });
         }
-        if let Some(report) = carry_out(app, plan, operator.who(), None).await? {
-            return Ok(report);
+        match carry_out(app, plan, operator.who(), None).await {
+            Ok(Some(report)) => return Ok(report),
+            Ok(None) => {}
+            // Another node stored the same resources at the same moment.
+            Err(ApplyError::TokenUsed | ApplyError::Store(StoreError::Conflict(_)))
+                if resources::config_version(app.store().reader()).await? != planned_at => {}
+            Err(error) => return Err(error),
         }
     }
     Err(ApplyError::Moving)

@@ -99,7 +99,7 @@ impl Repeatable {
         match written {
             Ok(Known::New) => Ok(Once { outcome, replayed: false }),
             Ok(taken) => self.unsealed(&answer_of_another(taken)?),
-            // On PostgreSQL also where another request takes the key at the very same moment.
+            // The work may conflict with that of an earlier request with the same key.
             Err(StoreError::Conflict(what)) => {
                 self.earlier().await?.ok_or_else(|| StoreError::Conflict(what).into())
             }

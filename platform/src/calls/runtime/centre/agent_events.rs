@@ -143,6 +143,7 @@ impl Task<'_> {
             let agent = self.context.app.directory().account(&row.account).and_then(|account| {
                 Some(Name::from(account.agent_phones.agent_at(&leg.row.to_number)?.as_str()))
             });
+            let agent = agent.filter(|agent| hub.serves_agent(&row.account, agent));
             if let Some(agent) = agent.clone() {
                 self.live.uses_acd.store(true, Ordering::Relaxed);
                 hub.request(&row.account, &row.conversation_id, acd::Request::Occupy(agent));

@@ -1,0 +1,82 @@
+//! Sends a request to the node that has what it is about.
+//!
+//! A use case authenticates and validates first, and then returns `CONVERSATION_ELSEWHERE` from
+//! one of these. The HTTP layer replaces that error with the other node's response.
+
+use yunling_domain::error_code::CONVERSATION_ELSEWHERE;
+use yunling_domain::{AccountId, ConversationId};
+use yunling_store::{StoreError, attempts};
+
+use crate::{App, AppError};
+
+impl App {
+    /// Ends the request here if that node can answer it instead.
+    pub(crate) fn forward_to(&self, node: &str) -> Result<(), AppError> {
+        if self.nodes().is_some_and(|nodes| nodes.forward(node)) {
+            return Err(unreachable(node));
+        }
+        Ok(())
+    }
+
+    /// Forwards the request if another node runs the conversation.
+    pub(crate) async fn forward_to_conversation(
+        &self,
+        account: &AccountId,
+        conversation: &ConversationId,
+    ) -> Result<(), AppError> {
+        if !self.has_peers() {
+            return Ok(());
+        }
+        let rows =
+            attempts::of_live_conversation(self.store().reader(), account, conversation).await?;
+        rows.iter().find_map(|row| row.node.as_deref()).map_or(Ok(()), |node| self.forward_to(node))
+    }
+
+    /// Forwards the request if this node takes no new calls and another does.
+    pub(crate) fn forward_to_dialler(&self) -> Result<(), AppError> {
+        if self.conversations().is_some() && !self.is_draining() {
+            return Ok(());
+        }
+        self.nodes().and_then(|nodes| nodes.dialler()).map_or(Ok(()), |node| self.forward_to(&node))
+    }
+
+    /// Forwards the request unless this node runs the account's contact centre.
+    pub(crate) async fn forward_to_centre(
+        &self,
+        account: &AccountId,
+        agent: Option<&str>,
+    ) -> Result<(), AppError> {
+        let Some(node) = self.centre_elsewhere(account, agent).await? else { return Ok(()) };
+        self.forward_to(&node)?;
+        Err(unreachable(&node))
+    }
+
+    /// The other node that runs an account's contact centre or holds the agent. If it is this
+    /// node, the account is loaded on return.
+    ///
+    /// # Errors
+    /// The database is unavailable.
+    pub async fn centre_elsewhere(
+        &self,
+        account: &AccountId,
+        agent: Option<&str>,
+    ) -> Result<Option<String>, StoreError> {
+        let Some(nodes) = self.nodes() else { return Ok(None) };
+        let own = self.settings().node.0.to_string();
+        let other = nodes.centre_node(account, agent).await?.filter(|node| *node != own);
+        if let (None, Some(centre)) = (&other, self.centre()) {
+            centre.adopt(account).await?;
+        }
+        Ok(other)
+    }
+
+    pub(crate) fn has_peers(&self) -> bool {
+        self.nodes().is_some_and(|nodes| nodes.has_peers())
+    }
+}
+
+fn unreachable(node: &str) -> AppError {
+    AppError::new(CONVERSATION_ELSEWHERE)
+        .with_detail(format!("node {node} cannot be reached"))
+        .retry_after(1)
+}

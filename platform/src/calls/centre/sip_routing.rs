@@ -1,0 +1,119 @@
+//! Passes a SIP request to the node that runs its account's contact centre.
+//!
+//! That node replies to the sender itself and names its own address in Contact and SDP, so the
+//! call does not depend on the node that received the INVITE.
+
+use std::collections::HashMap;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use tokio::sync::Semaphore;
+use yunling_domain::AccountId;
+use yunling_switch_contract::{Purpose, Routed, Unrouted};
+
+use super::{Hub, inbound, is_centre};
+use crate::cluster::internal::Datagram;
+
+const MAX_IN_FLIGHT: usize = 256;
+const MAX_CALLS: usize = 65_536;
+/// When the table is full, calls older than this are dropped: their dialogs go direct by then.
+const SETUP: Duration = Duration::from_secs(180);
+
+/// Where INVITEs went, for the CANCELs and ACKs that follow them.
+pub(super) struct ForwardedCalls {
+    calls: Mutex<HashMap<String, ForwardedCall>>,
+    in_flight: Arc<Semaphore>,
+}
+
+#[derive(Clone)]
+struct ForwardedCall {
+    node: String,
+    owner: (AccountId, Option<String>),
+    source: IpAddr,
+    at: Instant,
+}
+
+impl Default for ForwardedCalls {
+    fn default() -> Self {
+        Self { calls: Mutex::default(), in_flight: Arc::new(Semaphore::new(MAX_IN_FLIGHT)) }
+    }
+}
+
+impl ForwardedCalls {
+    fn remember(&self, call_id: &str, call: &ForwardedCall) {
+        let mut calls = self.calls.lock();
+        if calls.len() >= MAX_CALLS {
+            calls.retain(|_, call| call.at.elapsed() < SETUP);
+            if calls.len() >= MAX_CALLS / 2 {
+                calls.clear();
+            }
+        }
+        calls.insert(call_id.to_owned(), call.clone());
+    }
+}
+
+impl Hub {
+    pub(crate) fn route_sip(&self, request: &Unrouted<'_>) -> Routed {
+        let Some(cluster) = self.cluster().cloned() else { return Routed::Here };
+        let known = self.forwarded.calls.lock().get(request.call_id).cloned();
+        let known =
+            known.filter(|call| call.source == request.source.ip() && cluster.is_live(&call.node));
+        let found = || {
+            let owner = self.owner_of(&request.purpose)?;
+            let node = cluster.holder(&owner.0, owner.1.as_deref())?;
+            let (source, at) = (request.source.ip(), Instant::now());
+            (!cluster.is_own(&node)).then_some(ForwardedCall { node, owner, source, at })
+        };
+        let Some(call) = known.or_else(found) else { return Routed::Here };
+        let slot = Arc::clone(&self.forwarded.in_flight).try_acquire_owned();
+        let (Some(write), Ok(slot)) = (request.datagram, slot) else {
+            return if request.purpose == Purpose::FollowUp {
+                Routed::Here
+            } else {
+                Routed::Refused
+            };
+        };
+        if matches!(request.purpose, Purpose::PhoneCall(_) | Purpose::TrunkCall { .. }) {
+            self.forwarded.remember(request.call_id, &call);
+        }
+        let datagram = Datagram::new(call.owner, request, &write());
+        tokio::spawn(async move {
+            cluster.forward_sip(&call.node, &datagram).await;
+            drop(slot);
+        });
+        Routed::Forwarded
+    }
+
+    /// The account with a contact centre, and the agent, that a request is for.
+    fn owner_of(&self, purpose: &Purpose) -> Option<(AccountId, Option<String>)> {
+        let directory = self.app.directory();
+        let (account, agent) = match purpose {
+            Purpose::Register(phone) | Purpose::PhoneCall(phone) => {
+                let account = directory.account(&AccountId::new(Arc::clone(&phone.account)))?;
+                (account, Some(phone.user.to_string()))
+            }
+            Purpose::TrunkCall { trunks, users } => {
+                (inbound::find_number(&directory, trunks, users.each_ref())?.1, None)
+            }
+            Purpose::FollowUp => return None,
+        };
+        is_centre(account).then(|| (account.id.clone(), agent))
+    }
+
+    /// Takes a request from the node that received it.
+    pub(crate) async fn receive_forwarded(&self, datagram: Datagram) {
+        if datagram.is_initial {
+            // It is routed afresh, by current assignments, so that it cannot circle.
+            self.forwarded.calls.lock().remove(&datagram.call_id);
+            let found = self.app.centre_elsewhere(&datagram.account, datagram.agent.as_deref());
+            if let Err(error) = found.await {
+                return tracing::warn!(%error, "dropped a forwarded SIP request");
+            }
+        }
+        if let Ok(context) = self.ready().await {
+            context.engine.inject(&datagram.bytes(), datagram.source);
+        }
+    }
+}

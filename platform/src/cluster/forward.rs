@@ -1,0 +1,213 @@
+//! Has another node answer an HTTP request.
+//!
+//! The request runs here first. If its use case names another node ([`request_for`]), it is sent
+//! there unchanged, with the client's own credentials and a token that proves it comes from a node.
+
+use std::cell::RefCell;
+use std::io;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use aws_lc_rs::hmac;
+use futures_util::{StreamExt as _, TryStreamExt as _};
+use parking_lot::Mutex;
+use poem::http::{HeaderMap, HeaderName, HeaderValue, Method, header};
+use poem::{Body, Endpoint, IntoResponse as _, PathPattern, Request, Response};
+use yunling_app::App;
+use yunling_app::ports::Nodes as _;
+
+use super::Cluster;
+use crate::http::{RequestId, client_address};
+
+/// `<token> <hops> <client address> <request ID>`
+const HEADER: HeaderName = HeaderName::from_static("yunling-node");
+const KEY_PURPOSE: &str = "requests between nodes";
+/// A request may follow an account that moves while it is under way, but cannot circle.
+const MAX_HOPS: u8 = 3;
+/// No request that is forwarded has a larger body.
+const MAX_BODY_BYTES: usize = 64 * 1024;
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
+const READ_TIMEOUT: Duration = Duration::from_secs(60);
+
+tokio::task_local! {
+    /// How often the current request was forwarded, and the node that it should go to next.
+    static CURRENT: (u8, RefCell<Option<String>>);
+}
+
+/// What a request carries from node to node.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Forwarded {
+    pub(crate) hops: u8,
+    pub(crate) client: Option<IpAddr>,
+    pub(crate) request_id: String,
+}
+
+impl Forwarded {
+    /// Present if the request comes from a node of this cluster.
+    pub(crate) fn verify(app: &App, request: &Request) -> Option<Self> {
+        let mut words = request.header(HEADER)?.split(' ');
+        let token = hex::decode(words.next()?).ok()?;
+        hmac::verify(&key(app), app.settings().node.0.to_string().as_bytes(), &token).ok()?;
+        Some(Self {
+            hops: words.next()?.parse().ok()?,
+            client: words.next().and_then(|address| address.parse().ok()),
+            request_id: words.next().unwrap_or_default().to_owned(),
+        })
+    }
+
+    /// What to pass on of a request that is being handled.
+    pub(crate) fn of(request: &Request) -> Self {
+        Self {
+            hops: request.data::<Self>().map_or(0, |forwarded| forwarded.hops),
+            client: client_address(request),
+            request_id: request.data::<RequestId>().map(ToString::to_string).unwrap_or_default(),
+        }
+    }
+
+    /// Runs a future as part of this request, and returns the node that it asked for.
+    pub(crate) async fn scope<T>(&self, work: impl Future<Output = T>) -> (T, Option<String>) {
+        let work = async { (work.await, CURRENT.with(|(_, node)| node.take())) };
+        CURRENT.scope((self.hops, RefCell::default()), work).await
+    }
+}
+
+fn key(app: &App) -> hmac::Key {
+    hmac::Key::new(hmac::HMAC_SHA256, &app.keyring().derive(KEY_PURPOSE))
+}
+
+/// How often the current request has been forwarded.
+pub(super) fn hops() -> u8 {
+    CURRENT.try_with(|(hops, _)| *hops).unwrap_or(0)
+}
+
+/// Asks for the current request to be forwarded. Returns false if it cannot be.
+pub(super) fn request_for(node: &str) -> bool {
+    let set = CURRENT.try_with(|(hops, next)| {
+        *next.borrow_mut() = Some(node.to_owned()).filter(|_| *hops < MAX_HOPS);
+        *hops < MAX_HOPS
+    });
+    set.unwrap_or(false)
+}
+
+pub(super) struct Client {
+    http: reqwest::Client,
+    key: hmac::Key,
+}
+
+impl Client {
+    pub(super) fn new(app: &App) -> reqwest::Result<Self> {
+        let http = reqwest::Client::builder()
+            .no_proxy()
+            .http1_only()
+            .redirect(reqwest::redirect::Policy::none())
+            .connect_timeout(CONNECT_TIMEOUT)
+            .read_timeout(READ_TIMEOUT)
+            .pool_idle_timeout(Duration::from_secs(30))
+            // A node's certificate names the public host, not the private address.
+            .danger_accept_invalid_certs(true)
+            .build()?;
+        Ok(Self { http, key: key(app) })
+    }
+}
+
+/// A request to another node.
+pub(crate) struct Outgoing {
+    pub(crate) method: Method,
+    /// With its query.
+    pub(crate) path: String,
+    pub(crate) headers: HeaderMap,
+    pub(crate) from: Forwarded,
+}
+
+impl Outgoing {
+    pub(crate) fn like(request: &Request) -> Self {
+        Self {
+            method: request.method().clone(),
+            path: request.uri().path_and_query().map(ToString::to_string).unwrap_or_default(),
+            headers: request.headers().clone(),
+            from: Forwarded::of(request),
+        }
+    }
+}
+
+impl Cluster {
+    /// Sends a request to a node. A failure is logged and counted.
+    pub(super) async fn send(
+        &self,
+        node: &str,
+        Outgoing { method, path, mut headers, from }: Outgoing,
+        body: Vec<u8>,
+    ) -> Option<reqwest::Response> {
+        let url = self.url(node).filter(|_| from.hops < MAX_HOPS)?;
+        let token = hex::encode(hmac::sign(&self.client.key, node.as_bytes()));
+        let client = from.client.map(|address| address.to_string()).unwrap_or_default();
+        let value = format!("{token} {} {client} {}", from.hops + 1, from.request_id);
+        headers.insert(HEADER, HeaderValue::try_from(value.trim_end()).ok()?);
+        for name in [header::CONTENT_LENGTH, header::TRANSFER_ENCODING, header::EXPECT] {
+            headers.remove(name);
+        }
+        let request = self.client.http.request(method, format!("{url}{path}"));
+        let sent =
+            tokio::time::timeout(RESPONSE_TIMEOUT, request.headers(headers).body(body).send());
+        let response = match sent.await {
+            Ok(sent) => {
+                sent.map_err(|error| format!("{:#}", anyhow::Error::new(error.without_url())))
+            }
+            Err(_) => Err("timed out".to_owned()),
+        };
+        let result = if response.is_ok() { "ok" } else { "failed" };
+        metrics::counter!("yunling_forwarded_requests_total", "result" => result).increment(1);
+        response
+            .inspect_err(|error| tracing::warn!(node, url, error, "failed to reach a node"))
+            .ok()
+    }
+}
+
+/// The middleware. If the other node cannot be reached, the use case's own error is the response.
+pub(crate) async fn middleware(
+    inner: Arc<impl Endpoint>,
+    mut request: Request,
+) -> poem::Result<Response> {
+    let cluster = request.data::<Arc<Cluster>>().filter(|cluster| cluster.has_peers()).cloned();
+    let Some(cluster) = cluster else {
+        return Ok(inner.call(request).await?.into_response());
+    };
+    let (mut outgoing, body) = (Outgoing::like(&request), record_body(&mut request));
+    let handled = async { inner.call(request).await.map(|answer| answer.into_response()) };
+    let (own, node) = outgoing.from.scope(Box::pin(handled)).await;
+    let body = body.lock().take();
+    let (Some(node), Some(body)) = (node, body) else { return own };
+    outgoing.headers.remove(header::CONNECTION);
+    let Some(answer) = cluster.send(&node, outgoing, body).await else { return own };
+    let mut response = Response::from(answer.status());
+    response.headers_mut().clone_from(answer.headers());
+    for name in [header::CONNECTION, header::TRANSFER_ENCODING] {
+        response.headers_mut().remove(name);
+    }
+    if let Some(pattern) = own.as_ref().ok().and_then(Response::data::<PathPattern>) {
+        response.set_data(pattern.clone());
+    }
+    response.set_body(Body::from_bytes_stream(answer.bytes_stream().map_err(io::Error::other)));
+    Ok(response)
+}
+
+/// Copies the body as it is read. The copy becomes `None` if it is too large.
+fn record_body(request: &mut Request) -> Arc<Mutex<Option<Vec<u8>>>> {
+    let recorded = Arc::new(Mutex::new(Some(Vec::new())));
+    if matches!(*request.method(), Method::POST | Method::PUT | Method::PATCH) {
+        let copy = Arc::clone(&recorded);
+        let body = request.take_body().into_bytes_stream().inspect(move |part| {
+            let mut copy = copy.lock();
+            match (&mut *copy, part) {
+                (Some(copy), Ok(part)) if copy.len() + part.len() <= MAX_BODY_BYTES => {
+                    copy.extend_from_slice(part);
+                }
+                _ => *copy = None,
+            }
+        });
+        request.set_body(Body::from_bytes_stream(body));
+    }
+    recorded
+}

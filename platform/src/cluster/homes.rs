@@ -1,0 +1,120 @@
+//! Which node runs each account's contact centre: its *home*. One node has the whole ACD, so
+//! there is one queue order and no agent is offered two calls.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{DefaultHasher, Hash as _, Hasher as _};
+
+use serde::{Deserialize, Serialize};
+use yunling_domain::AccountId;
+use yunling_store::StoreError;
+use yunling_store::cluster_state::Shared;
+
+use super::Cluster;
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Home {
+    pub(crate) node: String,
+    /// The agents that a former home still serves while its calls end, by process.
+    pub(crate) kept: BTreeMap<String, BTreeSet<String>>,
+}
+
+impl Shared for Home {
+    const KIND: &'static str = "centre";
+}
+
+impl Cluster {
+    /// An account's home at the last refresh, unless that node is dead.
+    pub(crate) fn home(&self, account: &AccountId) -> Option<Home> {
+        let mut home = self.homes.read().get(account.as_str()).cloned()?;
+        home.kept.retain(|process, _| self.may_be_running(process));
+        self.can_hold(&home.node).then_some(home)
+    }
+
+    /// The node that serves an agent, or else the account.
+    pub(crate) fn holder(&self, account: &AccountId, agent: Option<&str>) -> Option<String> {
+        let Home { node, kept } = self.home(account)?;
+        let keeper = kept.iter().find(|(_, kept)| agent.is_some_and(|agent| kept.contains(agent)));
+        Some(keeper.and_then(|(process, _)| process.split(':').next()).unwrap_or(&node).to_owned())
+    }
+
+    fn can_hold(&self, node: &str) -> bool {
+        if self.is_own(node) {
+            return self.profile.lock().has_centre;
+        }
+        self.peers.read().get(node).is_some_and(|peer| {
+            !peer.is_dead() && peer.profile.as_ref().is_none_or(|profile| profile.has_centre)
+        })
+    }
+
+    /// The best node for a new home. Rendezvous hashing spreads accounts evenly.
+    pub(crate) fn candidate(&self, account: &AccountId) -> Option<String> {
+        let own = self.profile.lock().clone();
+        let own = (own.has_centre && !own.is_draining).then_some(&self.node);
+        let peers = self.peers.read();
+        let others = peers.iter().filter(|peer| peer.open().is_some_and(|open| open.has_centre));
+        let rank = |node: &&String| {
+            let mut hasher = DefaultHasher::new();
+            (account.as_str(), node).hash(&mut hasher);
+            hasher.finish()
+        };
+        others.map(|peer| &peer.node).chain(own).max_by_key(rank).cloned()
+    }
+
+    /// Refreshes, and gives the account a home if it has none.
+    pub(crate) async fn assign(&self, account: &AccountId) -> Result<(), StoreError> {
+        self.refresh().await?;
+        let seen = self.homes.read().get(account.as_str()).cloned().unwrap_or_default().node;
+        let Some(node) = self.candidate(account).filter(|_| !self.can_hold(&seen)) else {
+            return Ok(());
+        };
+        self.change_home(account, |home| {
+            if home.node == seen {
+                home.node.clone_from(&node);
+            }
+        })
+        .await
+    }
+
+    /// Moves a home from this node to another. This process goes on serving `agents`.
+    pub(crate) async fn hand_over(
+        &self,
+        account: &AccountId,
+        to: &str,
+        agents: BTreeSet<String>,
+    ) -> Result<(), StoreError> {
+        self.change_home(account, |home| {
+            if self.is_own(&home.node) {
+                to.clone_into(&mut home.node);
+                home.kept.retain(|process, _| self.may_be_running(process));
+                home.kept.insert(self.process.clone(), agents.clone());
+            }
+        })
+        .await
+    }
+
+    /// Leaves all agents to the home, except for these.
+    pub(crate) async fn keep_only(
+        &self,
+        account: &AccountId,
+        agents: &BTreeSet<String>,
+    ) -> Result<(), StoreError> {
+        self.change_home(account, |home| {
+            if let Some(kept) = home.kept.get_mut(&self.process) {
+                kept.retain(|agent| agents.contains(agent));
+            }
+            home.kept.retain(|_, kept| !kept.is_empty());
+        })
+        .await
+    }
+
+    async fn change_home(
+        &self,
+        account: &AccountId,
+        change: impl FnMut(&mut Home),
+    ) -> Result<(), StoreError> {
+        let _no_refresh_meanwhile = self.refreshing.lock().await;
+        let home = self.state.update(account.as_str(), change).await?;
+        self.homes.write().insert(account.to_string(), home);
+        Ok(())
+    }
+}

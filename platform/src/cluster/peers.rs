@@ -1,0 +1,185 @@
+//! The other nodes, as their leases and profiles show them.
+//!
+//! A node is judged by how long this one has watched its lease stand still. That needs no common
+//! clock, and time without a database counts against nobody.
+
+use std::collections::{BTreeMap, HashMap};
+use std::time::{Duration, Instant};
+
+use serde::{Deserialize, Serialize};
+use yunling_domain::Micros;
+use yunling_store::cluster_state::Shared;
+use yunling_store::lease::NodeRow;
+
+/// A node renews its lease every second. After this long without, it is treated as dead.
+pub(super) const SILENT: Duration = Duration::from_secs(6);
+/// A node notices that it is cut off before the others do.
+const CUT_OFF: Duration = Duration::from_secs(5);
+/// The most silence that one look adds.
+const LONGEST_STEP: Duration = Duration::from_secs(1);
+
+/// What a node publishes about itself.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct Profile {
+    pub(super) process: String,
+    pub(super) has_calls: bool,
+    pub(super) has_centre: bool,
+    /// The base URL for forwarded requests.
+    pub(crate) url: Option<String>,
+    /// The SHA-256 of its operator token, in hex.
+    pub(crate) operator_token: Option<String>,
+    pub(crate) is_ready: bool,
+    pub(crate) is_draining: bool,
+}
+
+impl Shared for Profile {
+    const KIND: &'static str = "node";
+}
+
+pub(super) fn process_name(node: &str, started_at: Micros) -> String {
+    format!("{node}:{}", started_at.0)
+}
+
+pub(super) struct Peer {
+    pub(super) node: String,
+    pub(super) process: String,
+    /// Absent while it starts, and for a release that publishes none.
+    pub(super) profile: Option<Profile>,
+    pub(super) silent_for: Duration,
+    roles: Option<String>,
+    until: Micros,
+    /// Whether its lease held at the first look, or has been renewed since.
+    was_alive: bool,
+}
+
+impl Peer {
+    pub(super) fn is_live(&self) -> bool {
+        self.was_alive && !self.is_dead()
+    }
+
+    pub(super) fn is_dead(&self) -> bool {
+        self.silent_for >= SILENT
+    }
+
+    pub(super) fn dials(&self) -> bool {
+        self.roles.as_deref().is_none_or(|roles| roles.split(',').any(|role| role == "calls"))
+    }
+
+    /// Its profile, if it takes new work.
+    pub(super) fn open(&self) -> Option<&Profile> {
+        self.profile.as_ref().filter(|it| self.is_live() && it.is_ready && !it.is_draining)
+    }
+}
+
+pub(super) struct Peers {
+    own: String,
+    peers: BTreeMap<String, Peer>,
+    looked_at: Instant,
+    /// This node's lease, and when it was last seen to move.
+    heartbeat: (Micros, Instant),
+}
+
+impl Peers {
+    pub(super) fn new(own: String, at: Instant) -> Self {
+        Self { own, peers: BTreeMap::new(), looked_at: at, heartbeat: (Micros(0), at) }
+    }
+
+    pub(super) fn observe(
+        &mut self,
+        rows: Vec<NodeRow>,
+        mut profiles: HashMap<String, Profile>,
+        now: Micros,
+        at: Instant,
+    ) {
+        let step = (at - std::mem::replace(&mut self.looked_at, at)).min(LONGEST_STEP);
+        let before = std::mem::take(&mut self.peers);
+        for NodeRow { node, until, roles, started_at, .. } in rows {
+            if node == self.own {
+                if until != self.heartbeat.0 {
+                    self.heartbeat = (until, at);
+                }
+                continue;
+            }
+            let (silent_for, was_alive) = match before.get(&node) {
+                Some(known) if known.until == until => (known.silent_for + step, known.was_alive),
+                Some(_) => (Duration::ZERO, true),
+                None => (Duration::ZERO, until > now),
+            };
+            let process = process_name(&node, started_at.unwrap_or_default());
+            let profile = profiles.remove(&node).filter(|profile| profile.process == process);
+            let peer = Peer { node, process, profile, silent_for, roles, until, was_alive };
+            self.peers.insert(peer.node.clone(), peer);
+        }
+    }
+
+    pub(super) fn get(&self, node: &str) -> Option<&Peer> {
+        self.peers.get(node)
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Peer> {
+        self.peers.values()
+    }
+
+    pub(super) fn is_cut_off(&self, at: Instant) -> bool {
+        at - self.heartbeat.1 >= CUT_OFF && self.iter().any(Peer::is_live)
+    }
+
+    pub(super) fn may_be_running(&self, process: &str) -> bool {
+        self.iter().any(|peer| peer.process == process && !peer.is_dead())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn row(node: &str, until: i64) -> NodeRow {
+        let node = node.to_owned();
+        NodeRow { node, until: Micros(until), roles: None, version: None, started_at: None }
+    }
+
+    fn live(peers: &Peers) -> Vec<&str> {
+        peers.iter().filter(|peer| peer.is_live()).map(|peer| peer.node.as_str()).collect()
+    }
+
+    #[test]
+    fn a_node_is_live_while_its_lease_moves_whatever_its_clock_says() {
+        let start = Instant::now();
+        let mut peers = Peers::new("1".to_owned(), start);
+        for second in 0..=6 {
+            // Node 2's clock is far behind, and node 3 has stopped.
+            let rows = vec![row("1", 900 + second), row("2", second), row("3", 900)];
+            let at = start + Duration::from_secs(second.unsigned_abs());
+            peers.observe(rows, HashMap::new(), Micros(100), at);
+            let expected = match second {
+                0 => vec!["3"],
+                6 => vec!["2"],
+                _ => vec!["2", "3"],
+            };
+            assert_eq!(live(&peers), expected, "after {second} s");
+            assert!(!peers.is_cut_off(at));
+        }
+    }
+
+    #[test]
+    fn an_outage_cuts_this_node_off_and_kills_no_other() {
+        let start = Instant::now();
+        let mut peers = Peers::new("1".to_owned(), start);
+        let rows = || vec![row("1", 900), row("2", 900)];
+        peers.observe(rows(), HashMap::new(), Micros(0), start);
+        let later = start + Duration::from_secs(60);
+        assert!(peers.is_cut_off(later));
+        peers.observe(rows(), HashMap::new(), Micros(0), later);
+        assert_eq!(live(&peers), ["2"]);
+    }
+
+    #[test]
+    fn only_nodes_with_the_calls_role_dial() {
+        let mut peers = Peers::new("0".to_owned(), Instant::now());
+        let with = |node, roles: &str| NodeRow { roles: Some(roles.to_owned()), ..row(node, 9) };
+        let rows = vec![with("1", "api,calls"), with("2", "workers"), row("3", 9)];
+        peers.observe(rows, HashMap::new(), Micros(0), Instant::now());
+        assert_eq!(peers.iter().map(Peer::dials).collect::<Vec<_>>(), [true, false, true]);
+    }
+}

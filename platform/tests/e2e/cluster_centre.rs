@@ -1,0 +1,177 @@
+//! One contact centre through every node of a cluster.
+
+#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+
+use futures_util::{SinkExt as _, StreamExt as _};
+use serde_json::{Value, json};
+use tokio::net::TcpStream;
+use tokio_tungstenite::tungstenite::Message;
+use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
+use tokio_tungstenite::{MaybeTlsStream, WebSocketStream};
+
+use crate::support::agent::Agent;
+use crate::support::centre::{self, A, B, CUSTOMERS, MUSIC, Seat, conversation, dial};
+use crate::support::ear::{Ear as _, connected};
+use crate::support::handsets::CALLER_HZ;
+use crate::support::node::Node;
+use crate::support::postgres::Server;
+use crate::support::talks::TalkWorld;
+use crate::support::tenant::APPID;
+use crate::support::{LOOK, PATIENCE};
+
+const PASSWORD: &str = "phone-bar-password";
+
+/// The first node is the account's home. The world's API is the second node's.
+async fn two_nodes(server: &Server) -> (TalkWorld, Node) {
+    let settings =
+        json!({ "database": { "url": server.database().await }, "calls": { "drain_s": 120 } });
+    let supervisor =
+        json!({ "email": "lead@example.com", "password": PASSWORD, "role": "supervisor" });
+    let account = json!({
+        "users": [supervisor],
+        "queues": [centre::queue(json!({ "wrap_up_s": 0 }))],
+        "agents": [
+            A.with(json!({ "password": PASSWORD })),
+            B.with(json!({ "password": PASSWORD, "user": "lead@example.com" })),
+        ],
+    });
+    let mut talks = centre::start_configured(&settings, account, |_| {}).await;
+    Agent::new(&talks.world, A).wait_for("agentNo", A.number).await;
+    let second = talks.world.node.add_second().await;
+    talks.world.api = second.api();
+    (talks, second)
+}
+
+/// An agent's CTI connection.
+struct Page(WebSocketStream<MaybeTlsStream<TcpStream>>);
+
+impl Page {
+    /// Returns the page and the reply to `auth`, or nothing if the node closes the socket.
+    async fn open(node: &Node, seat: Seat) -> Option<(Self, Value)> {
+        let url = format!("{}/cti", node.url().replacen("http", "ws", 1));
+        let mut request = url.into_client_request().unwrap();
+        request.headers_mut().insert("origin", node.url().parse().unwrap());
+        let mut page = Self(tokio_tungstenite::connect_async(request).await.ok()?.0);
+        let auth = json!({ "appSid": APPID, "agentNo": seat.number, "pwd": PASSWORD, "page": "page-0001" });
+        let reply = page.ask("auth", auth).await?;
+        Some((page, reply))
+    }
+
+    async fn ask(&mut self, op: &str, params: Value) -> Option<Value> {
+        let request = json!({ "id": 1, "op": op, "params": params });
+        self.0.send(Message::text(request.to_string())).await.ok()?;
+        let reply = self.until(|frame| frame["type"] == "reply").await?;
+        assert_eq!(reply["statusCode"], "00000", "{op}: {reply}");
+        Some(reply["data"].clone())
+    }
+
+    /// Nothing if the socket closes first.
+    async fn until(&mut self, is_wanted: impl Fn(&Value) -> bool) -> Option<Value> {
+        loop {
+            let message = tokio::time::timeout(PATIENCE, self.0.next()).await.unwrap()?.ok()?;
+            let frame: Value = serde_json::from_slice(&message.into_data()).unwrap_or_default();
+            if is_wanted(&frame) {
+                return Some(frame);
+            }
+            if frame["type"] == "ping" {
+                self.0.send(Message::text(r#"{"id":2,"op":"ping"}"#)).await.ok()?;
+            }
+        }
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn callers_and_agents_on_different_nodes_share_one_queue() {
+    let server = Server::start().await;
+    let (TalkWorld { world, .. }, second) = &two_nodes(&server).await;
+    let first_caller = dial(world, 0, json!({ "address": second.sip() })).await;
+    first_caller.has_heard(MUSIC.hz).await;
+    let second_caller = dial(world, 1, json!({})).await;
+    second_caller.has_heard(MUSIC.hz).await;
+    world.api.poll("/api/v1/wallboard", |board| board["queues"][0]["waiting"] == 2).await;
+
+    let (a, b) = (A.answering_phone(world).await, B.answering_phone(world).await);
+    let (mut page, _) = Page::open(second, A).await.unwrap();
+    page.ask("login", json!({})).await.unwrap();
+    let event = page.until(|frame| frame["name"] == "call").await.unwrap();
+    assert_eq!(event["data"]["userNumber"], CUSTOMERS[0]);
+    connected((&first_caller, CALLER_HZ), (&a, A.hz)).await;
+    second_caller.hang_up().await;
+    conversation(world, "from", CUSTOMERS[1]).await.record().await;
+
+    let supervisor = Agent::login(world, B).await;
+    supervisor.act_with("monitor", json!({ "agentNo": A.number })).await;
+    b.hears_only(&[CALLER_HZ, A.hz]).await;
+    supervisor.act("hangup").await;
+    supervisor.wait_for("activity", "ready").await;
+    page.ask("transfer", json!({ "agentNo": B.number })).await.unwrap();
+    first_caller.hears_only(&[B.hz]).await;
+    first_caller.hang_up().await;
+    conversation(world, "from", CUSTOMERS[0]).await.record().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_draining_home_keeps_its_calls_and_hands_its_agents_over() {
+    let server = Server::start().await;
+    let (TalkWorld { mut world, _library }, second) = two_nodes(&server).await;
+    {
+        let world = &world;
+        let a = A.answering_phone(world).await;
+        let (mut page, _) = Page::open(&second, A).await.unwrap();
+        page.ask("login", json!({})).await.unwrap();
+        let talking = dial(world, 0, json!({})).await;
+        connected((&talking, CALLER_HZ), (&a, A.hz)).await;
+        let waiting = dial(world, 1, json!({})).await;
+        waiting.has_heard(MUSIC.hz).await;
+
+        world.node.process().signal("TERM");
+        while !world.node.log().contains("handed a contact centre over") {
+            tokio::time::sleep(LOOK).await;
+        }
+        // Dialled at the draining node, and queued at its successor.
+        let later = dial(world, 2, json!({})).await;
+        later.has_heard(MUSIC.hz).await;
+        connected((&talking, CALLER_HZ), (&a, A.hz)).await;
+        assert_eq!(a.count("invite"), 1, "the agent is offered no second call");
+
+        Agent::new(world, A).act("hangup").await;
+        waiting.hears_only(&[A.hz]).await;
+        later.hears_only(&[MUSIC.hz]).await;
+        waiting.hang_up().await;
+        later.hears_only(&[A.hz]).await;
+        assert_eq!(page.until(|_| false).await, None, "the page is told to reconnect");
+        let (_, state) = Page::open(&second, A).await.unwrap();
+        assert_eq!(state["workStatus"], "1");
+        assert_eq!(a.count("invite"), 3);
+    }
+    // A second SIGTERM would end it at once.
+    while world.node.exited().is_none() {
+        tokio::time::sleep(LOOK).await;
+    }
+    assert!(world.node.exited().unwrap().success());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_dead_homes_agents_work_on_and_none_gets_a_second_call() {
+    let server = Server::start().await;
+    let (TalkWorld { mut world, _library }, second) = two_nodes(&server).await;
+    {
+        let a = A.answering_phone(&world).await;
+        Agent::login(&world, A).await;
+        let talking = dial(&world, 0, json!({})).await;
+        connected((&talking, CALLER_HZ), (&a, A.hz)).await;
+        Agent::login(&world, B).await;
+    }
+    world.node.kill_9();
+    let deadline = std::time::Instant::now() + PATIENCE;
+    while Page::open(&second, B).await.is_none() {
+        assert!(std::time::Instant::now() < deadline, "the account got no new home");
+        tokio::time::sleep(LOOK * 10).await;
+    }
+    let (a, b) = (A.answering_phone(&world).await, B.answering_phone(&world).await);
+    let caller = dial(&world, 1, json!({ "address": second.sip() })).await;
+    connected((&caller, CALLER_HZ), (&b, B.hz)).await;
+    let waiting = dial(&world, 2, json!({ "address": second.sip() })).await;
+    waiting.has_heard(MUSIC.hz).await;
+    assert_eq!(a.count("invite"), 1, "the agent in the dead node's call stays busy");
+}

@@ -1,0 +1,186 @@
+//! A client cannot tell which node of a cluster answered.
+
+#![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
+
+use futures_util::future::{join, join_all};
+use reqwest::Method;
+use serde_json::{Value, json};
+
+use crate::support::api::{Api, notice_body};
+use crate::support::ear::{Ear as _, connected};
+use crate::support::handsets::{CALLEE_HZ, CALLER_HZ, Handset, THIRD_HZ};
+use crate::support::node::{Node, write};
+use crate::support::postgres::Server;
+use crate::support::records::text;
+use crate::support::talks::{Talk, TalkWorld};
+use crate::support::tenant::{ACCOUNT, APPID, TOKEN};
+use crate::support::world::World;
+use crate::support::{LOOK, PATIENCE};
+
+async fn two_nodes(server: &Server, change: impl Fn(&mut Value)) -> (TalkWorld, Node) {
+    let settings = json!({ "database": { "url": server.database().await } });
+    let talks = TalkWorld::start(settings, change).await;
+    let second = talks.world.node.add_second().await;
+    (talks, second)
+}
+
+async fn phone(world: &World, n: usize, hz: u16) -> Handset<'_> {
+    Handset::new(world.carrier(), &format!("138001{n:03}51"), hz, json!({ "ring_ms": 50 })).await
+}
+
+async fn click(api: &Api, caller: &Handset<'_>, callee: &Handset<'_>, fields: Value) -> String {
+    let sid = api.click(&caller.number, &callee.number, &fields).await;
+    connected((caller, CALLER_HZ), (callee, CALLEE_HZ)).await;
+    sid
+}
+
+fn get(url: &str) -> reqwest::RequestBuilder {
+    reqwest::Client::builder().no_proxy().build().unwrap().get(url)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_conversation_and_its_recording_are_used_through_the_other_node() {
+    let server = Server::start().await;
+    let (TalkWorld { world, .. }, second) = &two_nodes(&server, |_| {}).await;
+    let (caller, callee) = (phone(world, 0, CALLER_HZ).await, phone(world, 1, CALLEE_HZ).await);
+    let sid = click(&world.api, &caller, &callee, json!({ "record": 2 })).await;
+    let other = second.api();
+    let path = format!("/Accounts/{ACCOUNT}/Applications/{APPID}/ctc/Conversations/{sid}");
+    other.poll(&path, |body| body["conversation"]["state"] == "connected").await;
+    let sip = other.get(&format!("/api/v1/conversations/{sid}/sip")).await;
+    assert!(sip.status == 200 && sip.body.to_string().contains("INVITE"), "{sip:?}");
+
+    let events = format!("{}/api/v1/conversations/{sid}/events", second.url());
+    let mut stream = get(&events).basic_auth(ACCOUNT, Some(TOKEN)).send().await.unwrap();
+    let third = phone(world, 2, THIRD_HZ).await;
+    let added = other.ctc_command(&sid, "addCall", &json!({ "callee": third.number })).await;
+    assert_eq!(added.body["statusCode"], "00000", "{added:?}");
+    caller.hears_only(&[CALLEE_HZ, THIRD_HZ]).await;
+    // The conversation is still running, so these cannot come from its stored record.
+    let mut streamed = String::new();
+    while streamed.matches("\"answered\"").count() < 3 {
+        let chunk = tokio::time::timeout(PATIENCE, stream.chunk()).await;
+        streamed += &String::from_utf8_lossy(&chunk.expect(&streamed).unwrap().unwrap());
+    }
+
+    other.ctc_command(&sid, "cancelCall", &Value::Null).await;
+    let link = text(&Talk::of(world, &sid).record().await, "recordingUrl").to_owned();
+    let whole = get(&link).send().await.unwrap().bytes().await.unwrap();
+    let elsewhere = link.replace(&world.node.url(), &second.url());
+    assert_ne!(elsewhere, link);
+    assert_eq!(get(&elsewhere).send().await.unwrap().bytes().await.unwrap(), whole);
+    let part = get(&elsewhere).header("range", "bytes=100-199").send().await.unwrap();
+    assert_eq!(part.status(), 206);
+    assert_eq!(part.bytes().await.unwrap(), whole[100..200]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_limit_is_exact_wherever_calls_start() {
+    let server = Server::start().await;
+    let six = |document: &mut Value| document["accounts"][0]["max_calls"] = json!(6);
+    let (TalkWorld { world, .. }, second) = &two_nodes(&server, six).await;
+    let (apis, mut sids) = ([world.node.api(), second.api()], Vec::new());
+    for n in 0..3 {
+        let caller = phone(world, 2 * n, CALLER_HZ).await;
+        let callee = phone(world, 2 * n + 1, CALLEE_HZ).await;
+        sids.push(click(&apis[n % 2], &caller, &callee, json!({})).await);
+    }
+    let (caller, callee) = (phone(world, 8, CALLER_HZ).await, phone(world, 9, CALLEE_HZ).await);
+    let seventh =
+        json!({ "action": "click2call", "caller": caller.number, "callee": callee.number });
+    for api in &apis {
+        assert_ne!(api.post_click(&seventh).await.body["statusCode"], "00000");
+    }
+    assert_eq!(caller.count("invite"), 0);
+    // The first node's channels go to the second.
+    Talk::of(world, &sids[0]).cancel().await;
+    Talk::of(world, &sids[0]).record().await;
+    let deadline = std::time::Instant::now() + PATIENCE;
+    while apis[1].post_click(&seventh).await.body["statusCode"] != "00000" {
+        assert!(std::time::Instant::now() < deadline, "the freed channels are not available");
+        tokio::time::sleep(LOOK).await;
+    }
+    connected((&caller, CALLER_HZ), (&callee, CALLEE_HZ)).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn keys_tokens_and_resources_are_the_same_on_every_node() {
+    let server = Server::start().await;
+    let (TalkWorld { mut world, _library }, mut second) = two_nodes(&server, |_| {}).await;
+    let (apis, path) =
+        ([world.node.api(), second.api()], format!("/Accounts/{ACCOUNT}/VoiceNotices"));
+    for n in 0..20 {
+        let (key, body) = (format!("key-{n}"), notice_body(&format!("139{n:06}10"), &json!({})));
+        let headers = [("idempotency-key", key.as_str())];
+        let sent = apis.iter().map(|api| api.try_send(Method::POST, &path, Some(&body), &headers));
+        let replies: Vec<_> = join_all(sent).await.into_iter().map(Result::unwrap).collect();
+        assert_eq!(replies[0].body["statusCode"], "0", "{replies:?}");
+        assert_eq!(replies[0].body, replies[1].body);
+    }
+
+    let token = std::fs::read_to_string(world.node.data_dir().join("operator.token")).unwrap();
+    let bearer = format!("Bearer {}", token.trim());
+    let trunks = async || {
+        let headers = [("authorization", bearer.as_str())];
+        let reply = apis[1].try_send_bare(Method::GET, "/api/v1/trunks", &headers).await.unwrap();
+        assert_eq!(reply.status, 200, "the first node's token on the second: {reply:?}");
+        reply.body.to_string()
+    };
+    for header in ["", "00 1"] {
+        let headers = [("yunling-node", header)];
+        let reply = apis[1].try_send_bare(Method::POST, "/internal/sip", &headers).await.unwrap();
+        assert_eq!(reply.status, 404);
+    }
+
+    let file = second.folder().join("tenant.yaml");
+    let mut tenant: Value = serde_json::from_slice(&std::fs::read(&file).unwrap()).unwrap();
+    tenant["trunks"][0]["max_calls"] = json!(7_777);
+    write(&file, &tenant);
+    second.terminate().await;
+    second.restart().await;
+    world.node.terminate().await;
+    world.node.restart().await;
+    assert!(world.node.log().contains("unchanged files differ from the database"));
+    // The second node reads the first one's profile within a second.
+    tokio::time::timeout(PATIENCE, async {
+        let headers = [("authorization", bearer.as_str())];
+        let ask = || apis[1].try_send_bare(Method::GET, "/api/v1/trunks", &headers);
+        while ask().await.unwrap().status != 200 {
+            tokio::time::sleep(LOOK).await;
+        }
+    })
+    .await
+    .unwrap();
+    assert!(trunks().await.contains("7777"), "the old file was applied again");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_draining_node_passes_new_calls_on_and_a_dead_one_is_taken_over() {
+    let server = Server::start().await;
+    let (TalkWorld { mut world, _library }, second) = two_nodes(&server, |_| {}).await;
+    let first = world.node.api();
+    world.api = second.api();
+    let sid = {
+        let (caller, callee) =
+            (phone(&world, 0, CALLER_HZ).await, phone(&world, 1, CALLEE_HZ).await);
+        let sid = click(&first, &caller, &callee, json!({ "record": 2 })).await;
+        world.node.process().signal("TERM");
+        while world.node.healthz().await.unwrap().0 == 200 {
+            tokio::time::sleep(LOOK).await;
+        }
+        let (caller, callee) =
+            (phone(&world, 2, CALLER_HZ).await, phone(&world, 3, CALLEE_HZ).await);
+        let clicked = click(&first, &caller, &callee, json!({}));
+        let (notice, _) = join(first.notice("13900000010", &json!({})), clicked).await;
+        world.customer.wait_for_result(&notice.request_id).await;
+        sid
+    };
+
+    world.node.kill_9();
+    phone(&world, 0, CALLER_HZ).await.wait_for("ended").await;
+    Talk::of(&world, &sid).record().await;
+    let timeline = world.api.get(&format!("/api/v1/conversations/{sid}/timeline")).await.body;
+    assert_eq!(timeline["recordings"][0]["state"], "failed", "its file is on the dead node's disk");
+    let (caller, callee) = (phone(&world, 2, CALLER_HZ).await, phone(&world, 3, CALLEE_HZ).await);
+    assert_eq!((caller.count("ended"), callee.count("ended")), (0, 0), "the other call goes on");
+}
