@@ -179,15 +179,16 @@ fn search() -> AnyView {
         if ["CV", "CA", "RQ"].iter().any(|kind| wanted.starts_with(kind)) {
             address::go(&format!("/conversations/{}", address::part(wanted)));
         } else if !wanted.is_empty() {
-            address::go(&format!("/calls?to={}", address::part(wanted)));
+            let filter = if yunling_console_pure::is_phone_number(wanted) { "to" } else { "userData" };
+            address::go(&format!("/calls?{filter}={}", address::part(wanted)));
         }
     };
     view! {
         <form class="find" role="search" on:submit=find>
             {icon("search")}
             <input node_ref=field type="search" name="find" autocomplete="off" spellcheck="false"
-                placeholder=t("号码、通话或请求 ID", "Phone number or ID")
-                aria-label=t("搜索号码、通话或请求", "Search by phone number, call ID or request ID")/>
+                placeholder=t("号码、尾号、用户数据或 ID", "Number, user data or ID")
+                aria-label=t("搜索号码、用户数据、通话或请求", "Search by phone number, user data, call ID or request ID")/>
             <kbd aria-hidden="true">"/"</kbd>
         </form>
     }

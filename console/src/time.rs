@@ -87,6 +87,13 @@ pub fn of_field(text: &str) -> Option<String> {
     Some(instant(wanted - (shown - wanted)))
 }
 
+/// The start of the day that was so many days ago in the account's zone.
+pub fn day_start(days_ago: u32) -> Option<String> {
+    let today = Date::parse(full(now()).get(..10)?);
+    let day = instant(today - f64::from(days_ago) * 86_400_000.0);
+    of_field(day.get(..16)?)
+}
+
 /// An instant in a table or a sentence: today by its time, else with its day.
 pub fn when(at: &str) -> AnyView {
     let at_ms = ms(at);

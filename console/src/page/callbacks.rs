@@ -27,6 +27,7 @@ pub fn page() -> AnyView {
     let open = RwSignal::new(false);
     let again = session::may("deliveries:resend").then(|| {
         view! {
+            {super::test_event::button(None)}
             <button type="button" on:click=move |_| open.set(true)>{icon("again")}{t("批量重发", "Bulk resend")}</button>
             {dialog(open, t("批量重发", "Bulk resend"), move || range(open, found))}
         }

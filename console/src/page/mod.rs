@@ -26,6 +26,7 @@ mod resources;
 mod setup;
 mod sign_in;
 mod system;
+mod test_event;
 mod trunks;
 mod try_it;
 mod usage;

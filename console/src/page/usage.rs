@@ -1,100 +1,134 @@
-//! How much the account has called, day by day.
-
-use std::collections::BTreeMap;
+//! The account's calls and billable minutes in one month.
 
 use leptos::prelude::*;
 
-use crate::api::operations::get_overview;
-use crate::api::types::Overview;
+use crate::address::asked;
+use crate::api::operations::get_usage;
+use crate::api::types::{MonthlyUsage, UsageCounts};
 use crate::lang::t;
-use crate::part::{Bar, bars, button, column, facts, head, load, nothing, save, section, table};
-use crate::time;
+use crate::part::{
+    Bar, bars, button, choice, column, empty, facts, filters, head, load, nothing, save, section,
+    table,
+};
+use crate::{time, words};
 
-/// As many as the API gives.
-const HOURS: &str = "744";
+/// The server keeps usage for 400 days.
+const MONTHS: u32 = 13;
 
-#[derive(Clone, Default)]
-struct Day {
-    day: String,
-    calls: u64,
-    answered: u64,
-    talk_s: u64,
-}
+/// A label with its figures.
+type Row = (String, UsageCounts);
 
 pub fn page() -> AnyView {
-    let overview = load(|| get_overview().with("hours", HOURS));
+    let all = load(|| get_usage().with_asked(&["month"]));
+    let usage = load(|| get_usage().with_asked(&["month", "application"]));
+    // The applications that had calls, deleted ones included. A memo keeps the filters in place.
+    let applications = Memo::new(move |_| {
+        let found = all.get().map(|month| month.applications).unwrap_or_default();
+        let mut named: Vec<(String, String)> = found
+            .into_iter()
+            .filter(|one| !one.application.is_empty())
+            .map(|one| (one.application.clone(), one.name.unwrap_or(one.application)))
+            .collect();
+        let chosen = asked("application");
+        if !chosen.is_empty() && named.iter().all(|(id, _)| *id != chosen) {
+            named.push((chosen.clone(), chosen));
+        }
+        named
+    });
+    let fields = move || {
+        let options = |first: &str, others: Vec<(String, String)>, name, label| {
+            let others = others.iter().map(|(value, word)| (value.as_str(), word.as_str()));
+            choice(name, label, &std::iter::once(("", first)).chain(others).collect::<Vec<_>>())
+        };
+        let earlier = earlier_months().into_iter().map(|month| (month.clone(), month)).collect();
+        filters(vec![
+            options(t("本月", "This month"), earlier, "month", t("月份", "Month")),
+            options(t("全部", "All"), applications.get(), "application", t("应用", "Application")),
+        ])
+    };
+    let about = t(
+        "计费分钟数：每路通话的时长向上取整到分钟。",
+        "Billable minutes round each call leg up to a whole minute.",
+    );
+    view! { {head(t("用量", "Usage"), about, nothing())}{fields}{usage.show(draw)} }.into_any()
+}
+
+/// The months before this one, newest first.
+fn earlier_months() -> Vec<String> {
+    let today = time::full(time::now());
+    let number = |from, to| today.get(from..to).and_then(|digits: &str| digits.parse().ok());
+    let current: u32 = number(0, 4).unwrap_or(2000) * 12 + number(5, 7).unwrap_or(1) - 1;
+    let months = (1..MONTHS).map(|back| current - back);
+    months.map(|month| format!("{}-{:02}", month / 12, month % 12 + 1)).collect()
+}
+
+fn draw(month: MonthlyUsage) -> AnyView {
+    let total = &month.total;
+    if total.calls == 0 {
+        let next = t("请选择其他月份或应用。", "Select another month or application.");
+        return empty(t("该月没有通话", "No calls in this month"), next, nothing());
+    }
+    let figure = |value: String| view! { <strong class="num">{value}</strong> }.into_any();
+    let known = vec![
+        (t("呼叫", "Calls"), figure(total.calls.to_string())),
+        (t("接听", "Answered"), figure(total.answered.to_string())),
+        (t("通话时长", "Talk time"), figure(time::length(total.talk_s as f64))),
+        (t("计费分钟数", "Billable minutes"), figure(total.billable_minutes.to_string())),
+    ];
+    let about = format!("{}{}", total.calls, t(" 通呼叫，按天统计", " calls, by day"));
+    let drawn = month.days.iter().enumerate().map(|(at, day)| Bar {
+        label: day.date.get(5..).filter(|_| at % 5 == 0).unwrap_or_default().to_owned(),
+        told: format!("{}  {} / {}", day.date, day.usage.answered, day.usage.calls),
+        whole: day.usage.calls as f64,
+        part: day.usage.answered as f64,
+    });
+    let chart = bars(&about, drawn.collect());
+    let applications = month.applications.into_iter().map(|one| {
+        let id = if one.application.is_empty() { t("其他", "Other") } else { &one.application };
+        (one.name.unwrap_or_else(|| id.to_owned()), one.usage)
+    });
+    let kinds = month.call_types.into_iter();
+    let kinds = kinds.map(|one| (words::kind(&one.call_type).to_owned(), one.usage));
+    let days: Vec<Row> = month.days.into_iter().map(|day| (day.date, day.usage)).collect();
+    let (name, file) = (format!("{}_{}.csv", t("用量", "usage"), month.month), csv(&days));
+    let take = button("export", t("下载 CSV", "Download CSV"), move |_| {
+        save(&name, file.as_bytes(), "text/csv");
+    });
+    let days = days.into_iter().rev().filter(|(_, usage)| *usage != UsageCounts::default());
     view! {
-        {head(t("用量", "Usage"), t("最近 31 天的呼叫和通话时长。", "Calls and talk time in the last 31 days."), nothing())}
-        {overview.show(draw)}
+        <div class="panel summary">{facts(known)}{chart}</div>
+        {section(t("按应用", "By application"), rows(t("应用", "Application"), applications.collect()))}
+        {section(t("按通话类型", "By call type"), rows(t("类型", "Type"), kinds.collect()))}
+        <section class="part"><header class="between"><h2>{t("每日用量", "Daily usage")}</h2>{take}</header>
+        {rows(t("日期", "Date"), days.collect())}</section>
     }
     .into_any()
 }
 
-/// The hours by days of the account's zone, the oldest first.
-fn days(overview: Overview) -> Vec<Day> {
-    let mut days = BTreeMap::<String, Day>::new();
-    for hour in overview.hours {
-        let day = time::full(time::ms(&hour.at)).chars().take(10).collect::<String>();
-        let sum = days.entry(day.clone()).or_default();
-        sum.day = day;
-        sum.calls += hour.calls;
-        sum.answered += hour.answered;
-        sum.talk_s += hour.talk_s;
-    }
-    days.into_values().collect()
-}
-
-/// Begun minutes of talk time on average: what carriers count.
-fn minutes(seconds: u64) -> u64 {
-    seconds.div_ceil(60)
-}
-
-fn draw(overview: Overview) -> AnyView {
-    let days = days(overview);
-    let sum = |of: fn(&Day) -> u64| days.iter().map(of).sum::<u64>();
-    let (calls, answered, talk_s) =
-        (sum(|day| day.calls), sum(|day| day.answered), sum(|day| day.talk_s));
-    let known = vec![
-        (t("呼叫", "Calls"), view! { <strong class="num">{calls}</strong> }.into_any()),
-        (t("接听", "Answered"), view! { <strong class="num">{answered}</strong> }.into_any()),
-        (
-            t("通话分钟数", "Talk time (min)"),
-            view! { <strong class="num">{minutes(talk_s)}</strong> }.into_any(),
-        ),
-    ];
-    let about = format!("{calls}{}", t(" 通呼叫，按天统计", " calls, by day"));
-    let drawn = days.iter().enumerate().map(|(at, day)| Bar {
-        label: if at % 5 == 0 {
-            day.day.get(5..).unwrap_or_default().to_owned()
-        } else {
-            String::new()
-        },
-        told: format!("{}  {} / {}", day.day, day.answered, day.calls),
-        whole: day.calls as f64,
-        part: day.answered as f64,
-    });
-    let drawn = drawn.collect();
-    let rows: Vec<Day> = days.iter().rev().filter(|day| day.calls > 0).cloned().collect();
-    let file: String = std::iter::once("day,calls,answered,talk_s\n".to_owned())
-        .chain(
-            days.iter()
-                .map(|day| format!("{},{},{},{}\n", day.day, day.calls, day.answered, day.talk_s)),
-        )
-        .collect();
-    let take = button("export", t("下载 CSV", "Download CSV"), move |_| {
-        save("usage.csv", file.as_bytes(), "text/csv");
-    });
+fn rows(title: &'static str, rows: Vec<Row>) -> AnyView {
     let columns = vec![
-        column(t("日期", "Date"), "num", |day: &Day| day.day.clone().into_any()),
-        column(t("呼叫", "Calls"), "num", |day| day.calls.into_any()),
-        column(t("接听", "Answered"), "num", |day| day.answered.into_any()),
-        column(t("通话时长", "Talk time"), "num", |day| {
-            time::length(day.talk_s as f64).into_any()
+        column(title, "", |(label, _): &Row| label.clone().into_any()),
+        column(t("呼叫", "Calls"), "num", |(_, usage)| usage.calls.into_any()),
+        column(t("接听", "Answered"), "num", |(_, usage)| usage.answered.into_any()),
+        column(t("通话时长", "Talk time"), "num", |(_, usage)| {
+            time::length(usage.talk_s as f64).into_any()
+        }),
+        column(t("计费分钟数", "Billable minutes"), "num", |(_, usage)| {
+            usage.billable_minutes.into_any()
         }),
     ];
-    view! {
-        <div class="panel summary">{facts(known)}{bars(&about, drawn)}</div>
-        {section(t("每日用量", "Daily usage"), view! { {table(&rows, &columns, None)}<p class="right">{take}</p> }.into_any())}
-    }
-    .into_any()
+    view! { <div class="usage">{table(&rows, &columns, None)}</div> }.into_any()
+}
+
+/// The byte order mark makes Excel read it as UTF-8.
+fn csv(days: &[Row]) -> String {
+    let header = t(
+        "\u{feff}日期,呼叫,接听,通话时长（秒）,计费分钟数\r\n",
+        "\u{feff}Date,Calls,Answered,Talk time (s),Billable minutes\r\n",
+    );
+    let lines = days.iter().map(|(date, usage)| {
+        let UsageCounts { answered, billable_minutes, calls, talk_s } = usage;
+        format!("{date},{calls},{answered},{talk_s},{billable_minutes}\r\n")
+    });
+    std::iter::once(header.to_owned()).chain(lines).collect()
 }

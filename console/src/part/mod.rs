@@ -37,7 +37,7 @@ pub use qr::qr;
 pub use split::{Slice, split};
 pub use table::{Column, column, column_with, facts, table};
 pub use tabs::tabs;
-pub use toast::{shown, toast};
+pub use toast::{shown, toast, warn_of};
 pub use unsaved::unsaved;
 pub use work::{Values, Work, button, download, form, object_url, save};
 

@@ -27,6 +27,11 @@ pub fn toast(text: &str) {
     note(text, false);
 }
 
+/// Shows the server's warnings about something that was saved.
+pub fn warn_of(warnings: &[String]) {
+    warnings.iter().for_each(|warning| bad(warning));
+}
+
 /// Says why something is not done.
 pub(super) fn bad(text: &str) {
     note(text, true);

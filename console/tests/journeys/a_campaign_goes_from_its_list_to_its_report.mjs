@@ -138,6 +138,17 @@ export default async ({ open, signIn, until, picture }) => {
 
   await page.getByRole("tab", { name: "号码" }).click();
   await page.getByText("13800100010").waitFor();
+  const listed = (title, wanted) => until(wanted, async () => `${await page.locator(`td[data-title=${title}]`).allInnerTexts()}` === wanted);
+  await page.getByRole("combobox", { name: "结果" }).selectOption({ label: "空号" });
+  await listed("号码", "13800100013");
+  await page.getByRole("button", { name: "清除" }).click();
+  await page.getByLabel("号码或用户数据").fill("00010");
+  await page.keyboard.press("Enter");
+  await listed("号码", "13800100010");
+  await picture(page, "campaign-numbers");
+  await page.getByRole("link", { name: "查看通话" }).click();
+  await listed("被叫", "13800100010");
+  await page.goBack();
 
   const another = async () => {
     await page.getByRole("link", { name: "复制任务" }).click();

@@ -95,4 +95,44 @@ export default async ({ account, application, api, open, signIn, until, picture 
   await pushed.getByText("完成").waitFor();
   await pushed.getByText(`${CALLS}`, { exact: true }).waitFor();
   await picture(page, "exports");
+
+  // A call is found by its user data, its last digits and its outcome. 10 is busy and 01 answers.
+  for (const [to, userdata] of [["13900107710", "order-42"], ["13900107701", "order-43"]]) {
+    await api(`/Accounts/${account}/VoiceNotices`, { method: "POST", body: { ...batch, to, userdata, times: 1 } });
+  }
+  await until("both calls end", async () => (await api("/api/v1/cdrs?callType=notice")).cdrs.length === 2);
+  const lists = (...wanted) => until(`the list is ${wanted}`, async () => `${await called()}` === `${wanted}`);
+  for (const [text, number] of [["order-42", "13900107710"], ["7701", "13900107701"]]) {
+    await page.getByRole("searchbox").fill(text);
+    await page.keyboard.press("Enter");
+    await lists(number);
+  }
+  await page.getByRole("button", { name: "清除" }).click();
+  await page.getByRole("combobox", { name: "结果" }).selectOption({ label: "占线" });
+  await lists("13900107710");
+  await page.getByLabel("时间范围").selectOption({ label: "最近 7 天" });
+  await page.waitForURL(/period=7d/);
+  await lists("13900107710");
+  await picture(page, "call-records-filtered");
+
+  await page.getByRole("button", { name: "导出" }).click();
+  await page.getByRole("dialog").getByLabel("格式").selectOption("csv");
+  await picture(page, "export");
+  await page.getByRole("dialog").getByRole("button", { name: "导出" }).click();
+  const localised = page.waitForEvent("download");
+  await page.getByRole("dialog").getByRole("link", { name: "下载" }).click();
+  const [, first, last] = (await localised).suggestedFilename().match(/^话单_([\d-]{10})_([\d-]{10})\.csv$/);
+  assert.equal(Date.parse(last) - Date.parse(first), 6 * 86_400_000);
+  const table = readFileSync(await (await localised).path(), "utf8").trim().split("\r\n");
+  assert.equal(table.length, 2);
+  assert.match(table[0], /^开始时间,类型,主叫号码,被叫,结果,/);
+  assert.match(table[1], /,语音通知,\d+,13900107710,占线,0,,order-42,/);
+
+  // Usage counts the one answered call as a whole minute.
+  await page.goto("/usage");
+  await page.getByRole("row", { name: new RegExp(`^批量通知 ${CALLS} 0 0:00 0$`) }).waitFor();
+  await page.getByRole("row", { name: /^语音通知 2 1 0:\d\d 1$/ }).waitFor();
+  await picture(page, "usage");
+  await page.getByLabel("月份").selectOption({ index: 2 });
+  await page.getByText("该月没有通话").waitFor();
 };

@@ -2,11 +2,11 @@
 
 use leptos::prelude::*;
 
-use crate::api::types::{CallDetailLeg, CallDetailRecord};
+use crate::api::types::{CallDetailLeg, CallDetailRecord, CdrOutcome};
 use crate::lang::t;
 use crate::look::{keep, recall};
 use crate::part::{Column, Tone, badge, column, id, menu};
-use crate::{time, words};
+use crate::{address, time, words};
 
 const KEPT_AS: &str = "yunling.calls.hidden";
 /// What is not shown unless it is chosen.
@@ -65,23 +65,14 @@ fn agents(cdr: &CallDetailRecord) -> AnyView {
     agents.filter(|agent| !agent.is_empty()).collect::<Vec<_>>().join(", ").into_any()
 }
 
-/// Answered, or why not: the published interface's reasons, or how a click's first leg ended.
 fn result(cdr: &CallDetailRecord) -> AnyView {
-    if cdr.result == "0" {
-        return badge(Tone::Good, t("已接听", "Answered"));
-    }
-    if cdr.call_type == "inbound" {
-        return badge(Tone::Plain, t("未接通人工", "Not connected"));
-    }
-    let why = match cdr.cdrs.first().map(|leg| leg.sip_code.as_str()) {
-        Some("486" | "600") => t("占线", "Busy"),
-        Some("603") => t("拒接", "Declined"),
-        Some("404" | "410" | "484") => t("空号", "Unallocated number"),
-        Some("480" | "408" | "487") => t("无人接听", "No answer"),
-        Some("") | None => t("未拨出", "Not dialled"),
-        Some(_) => t("失败", "Failed"),
+    let outcome = cdr.outcome.unwrap_or(CdrOutcome::Failed);
+    let tone = match outcome {
+        CdrOutcome::Answered => Tone::Good,
+        CdrOutcome::NotConnected => Tone::Plain,
+        _ => Tone::Bad,
     };
-    badge(Tone::Bad, why)
+    badge(tone, super::conditions::outcome(outcome.as_str()))
 }
 
 /// The names of the columns that are not shown.
@@ -96,9 +87,10 @@ fn is_hidden(hidden: &str, name: &str) -> bool {
 /// The columns that are shown, tracked.
 pub fn shown(hidden: RwSignal<String>) -> Vec<Column<CallDetailRecord>> {
     let hidden = hidden.get();
+    let is_searched = |name: &str| name == "user_data" && !address::asked("userData").is_empty();
     all()
         .into_iter()
-        .filter(|(name, _)| !is_hidden(&hidden, name))
+        .filter(|(name, _)| !is_hidden(&hidden, name) || is_searched(name))
         .map(|(_, column)| column)
         .collect()
 }

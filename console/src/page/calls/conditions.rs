@@ -2,76 +2,90 @@
 //! and as words.
 
 use serde_json::Value;
+use yunling_console_pure::is_suffix;
 
 use crate::address::asked;
 use crate::api::Request;
-use crate::api::types::{CallCause, CallType, CdrConditions};
+use crate::api::types::{CallCause, CallType, CdrConditions, CdrOutcome};
 use crate::lang::t;
 use crate::part::{Field, choice, moment, text};
 use crate::{time, words};
 
-/// Those whose values go to the API as they are. All are named as its parameters.
-const PLAIN: &[&str] = &[
-    "to",
-    "from",
-    "result",
-    "callType",
-    "cause",
-    "byeType",
-    "application",
-    "requestId",
-    "trunk",
-    "agent",
-    "queue",
-];
-/// And those that are instants.
-const INSTANTS: &[&str] = &["since", "until"];
-
 /// A request for what the address picks.
 pub fn picking<T>(request: Request<T>) -> Request<T> {
-    request.with_asked(PLAIN).with_instants(INSTANTS)
+    let conditions = serde_json::to_value(present()).unwrap_or_default();
+    pairs(&conditions).fold(request, |request, (name, value)| request.with(name, &value))
 }
 
 /// Whether the address picks at all.
 pub fn are_there() -> bool {
-    PLAIN.iter().chain(INSTANTS).any(|name| !asked(name).is_empty())
+    present() != CdrConditions::default()
 }
 
-/// The same for a file.
+fn pairs(conditions: &Value) -> impl Iterator<Item = (&str, String)> {
+    let given = conditions.as_object().into_iter().flatten().filter(|(_, value)| !value.is_null());
+    given.map(|(name, value)| {
+        (name.as_str(), value.as_str().map_or_else(|| value.to_string(), str::to_owned))
+    })
+}
+
+/// The address's filters as the API takes them. `to` and `from` also hold last digits, and `result`
+/// also holds an outcome.
 pub fn present() -> CdrConditions {
     let some = |name: &str| Some(asked(name)).filter(|value| !value.is_empty());
-    let (kind, cause) = (some("callType"), some("cause"));
+    let (kind, cause, result) = (asked("callType"), asked("cause"), asked("result"));
+    let (start, end) = period(&asked("period"));
+    let instants = |name: &str, bound: Option<String>| {
+        time::of_field(&asked(name)).into_iter().chain(bound)
+    };
     CdrConditions {
         agent: some("agent"),
         application: some("application"),
         bye_type: some("byeType").and_then(|number| number.parse().ok()),
-        call_type: CallType::ALL.iter().copied().find(|one| kind.as_deref() == Some(one.as_str())),
-        cause: CallCause::ALL.iter().copied().find(|one| cause.as_deref() == Some(one.as_str())),
-        from: some("from"),
+        call_type: CallType::ALL.iter().copied().find(|one| one.as_str() == kind),
+        cause: CallCause::ALL.iter().copied().find(|one| one.as_str() == cause),
+        from: some("from").filter(|number| !is_suffix(number)),
+        from_suffix: some("from").filter(|number| is_suffix(number)),
+        outcome: CdrOutcome::ALL.iter().copied().find(|one| one.as_str() == result),
         queue: some("queue"),
         request_id: some("requestId"),
-        result: some("result").and_then(|result| result.parse().ok()),
-        since: time::of_field(&asked("since")),
-        to: some("to"),
+        result: result.parse().ok(),
+        since: instants("since", start).max(),
+        to: some("to").filter(|number| !is_suffix(number)),
+        to_suffix: some("to").filter(|number| is_suffix(number)),
         trunk: some("trunk"),
-        until: time::of_field(&asked("until")),
-        ..Default::default()
+        until: instants("until", end).min(),
+        user_data: some("userData"),
+    }
+}
+
+/// The start and end of a named period, in whole days of the account's zone.
+fn period(name: &str) -> (Option<String>, Option<String>) {
+    match name {
+        "today" => (time::day_start(0), None),
+        "yesterday" => (time::day_start(1), time::day_start(0)),
+        "7d" => (time::day_start(6), None),
+        "30d" => (time::day_start(29), None),
+        _ => (None, None),
     }
 }
 
 /// A field for each, with the applications that one can choose.
 pub fn fields(applications: &[(String, String)]) -> Vec<Field> {
     let applications = applications.iter().map(|(sid, name)| (sid.as_str(), name.as_str()));
+    let digits = t("号码或尾号", "Number or last digits");
     vec![
-        text("to", label("to")),
-        text("from", label("from")),
+        text("to", label("to")).example(digits),
+        text("userData", label("userData")).example(t("完全匹配", "Exact match")),
         few("result"),
-        few("callType"),
-        few("cause"),
-        few("byeType"),
-        among("application", applications),
+        few("period"),
         moment("since", label("since")),
         moment("until", label("until")),
+        few("callType"),
+        among("application", applications),
+        text("from", label("from")).example(digits),
+        few("cause"),
+        few("byeType"),
         text("requestId", label("requestId")),
         text("trunk", label("trunk")),
         text("agent", label("agent")),
@@ -82,7 +96,11 @@ pub fn fields(applications: &[(String, String)]) -> Vec<Field> {
 /// One of a few values that the API names.
 fn few(name: &'static str) -> Field {
     let values: &[&str] = match name {
-        "result" => &["0", "1"],
+        "result" => &[
+            "0", "1", "no_answer", "busy", "declined", "no_such_number", "failed", "not_dialled",
+            "not_connected",
+        ],
+        "period" => &["today", "yesterday", "7d", "30d"],
         "callType" => {
             &["notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue"]
         }
@@ -101,7 +119,11 @@ fn label(name: &str) -> &'static str {
     match name {
         "to" => t("被叫", "Callee"),
         "from" => t("主叫号码", "Caller ID"),
-        "result" => t("结果", "Result"),
+        "toSuffix" => t("被叫尾号", "Callee ends in"),
+        "fromSuffix" => t("主叫尾号", "Caller ID ends in"),
+        "userData" => t("用户数据", "User data"),
+        "period" => t("时间范围", "Period"),
+        "result" | "outcome" => t("结果", "Result"),
         "callType" => t("类型", "Type"),
         "cause" => t("原因", "Cause"),
         "byeType" => t("挂机类型", "Hang-up reason"),
@@ -121,7 +143,12 @@ fn word<'a>(name: &str, value: &'a str) -> &'a str {
     match (name, value) {
         ("callType", _) => words::kind(value),
         ("result", "0") => t("已接听", "Answered"),
-        ("result", _) => t("未接通", "Not answered"),
+        ("result", "1") => t("全部未接通", "All unanswered"),
+        ("result" | "outcome", _) => outcome(value),
+        ("period", "today") => t("今天", "Today"),
+        ("period", "yesterday") => t("昨天", "Yesterday"),
+        ("period", "7d") => t("最近 7 天", "Last 7 days"),
+        ("period", _) => t("最近 30 天", "Last 30 days"),
         ("cause", "completed") => t("接听后结束", "Completed"),
         ("cause", "no-answer") => t("无人接听", "No answer"),
         ("cause", "time-out") => t("振铃超时", "Ring timeout"),
@@ -136,12 +163,23 @@ fn word<'a>(name: &str, value: &'a str) -> &'a str {
     }
 }
 
+/// The label of an outcome.
+pub fn outcome(name: &str) -> &'static str {
+    match name {
+        "answered" => t("已接听", "Answered"),
+        "no_answer" => t("无人接听", "No answer"),
+        "busy" => t("占线", "Busy"),
+        "declined" => t("拒接", "Declined"),
+        "no_such_number" => t("空号", "Unallocated number"),
+        "not_dialled" => t("未拨出", "Not dialled"),
+        "not_connected" => t("未接通对方", "Not connected"),
+        _ => t("失败", "Failed"),
+    }
+}
+
 /// Conditions that the API gives back, in words.
 pub fn told(conditions: &Value) -> String {
-    let told = conditions.as_object().into_iter().flatten().map(|(name, value)| {
-        let value = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-        format!("{} {}", label(name), word(name, &value))
-    });
+    let told = pairs(conditions).map(|(name, value)| format!("{} {}", label(name), word(name, &value)));
     let told: Vec<String> = told.collect();
     if told.is_empty() { t("全部", "All").to_owned() } else { told.join(t("，", ", ")) }
 }

@@ -8,11 +8,11 @@ use super::exports::{is_under_way, size, state, way_on};
 use crate::address;
 use crate::api::operations::{create_cdr_export, create_cdr_export_schedule, get_cdr_export};
 use crate::api::types::{
-    ApplicationResources, CdrConditions, CdrExport, CdrExportFormat, CdrExportOrder,
+    ApplicationResources, CdrConditions, CdrExport, CdrExportFormat, CdrExportLanguage, CdrExportOrder,
     CdrExportScheduleOrder, CdrFileFormat,
 };
-use crate::lang::t;
-use crate::part::{Load, Values, Work, choice, dialog, form, icon, link, load, text};
+use crate::lang::{is_english, t};
+use crate::part::{Load, Values, Work, check, choice, dialog, form, icon, link, load, text};
 use crate::time;
 
 /// The button, with the dialog that shows how far the export is.
@@ -40,27 +40,35 @@ fn order(
 ) -> AnyView {
     let work = Work::new();
     let comes_again = RwSignal::new(false);
-    let files = [("csv", "CSV"), ("xlsx", "Excel (XLSX)"), ("jsonl", "JSON Lines")];
+    let files = [("xlsx", "Excel (XLSX)"), ("csv", "CSV"), ("jsonl", "JSON Lines")];
     let push = ("push", t("推送到应用的话单回调地址", "Push to each application's CDR URL"));
     let times = [("", t("立即导出", "One-time")), ("again", t("定期导出", "Recurring"))];
     let choose = move |event| comes_again.set(event_target_value(&event) == "again");
     // Kept where the field is drawn anew with one format more or less.
-    let chosen = StoredValue::new("csv".to_owned());
-    let keep = move |event| chosen.set_value(event_target_value(&event));
+    let chosen = RwSignal::new("xlsx".to_owned());
+    let keep = move |event| chosen.set(event_target_value(&event));
+    let has_columns = Memo::new(move |_| is_table(&chosen.read()));
+    let raw = move || {
+        let hint = t("适合程序读取：列名和取值与 API 一致。", "For programs: headers and values match the API.");
+        check("raw", t("使用 API 字段名", "Use API field names")).hint(hint).view(Some(work))
+    };
     let fields = view! {
         <p class="soft">{t("导出符合当前筛选条件的全部话单，不限条数。", "Exports all call records that match the current filters, with no row limit.")}</p>
         <div on:change=choose>{choice("when", t("导出方式", "Frequency"), &times).required().view(Some(work))}</div>
         <div on:change=keep>{move || {
             let formats: Vec<_> = files.into_iter().chain(comes_again.get().then_some(push)).collect();
             let format = choice("format", t("格式", "Format"), &formats).required();
-            format.value(&chosen.get_value()).view(Some(work))
+            format.value(&chosen.get_untracked()).view(Some(work))
         }}</div>
+        {move || has_columns.get().then(raw)}
         {move || comes_again.get().then(|| rhythm(work))}
         {move || listener(applications, work)}
     };
     form(work, fields.into_any(), t("导出", "Export"), move |values: Values| {
         let chosen = values.text("format");
         let date_cells = (chosen == "xlsx").then_some(true);
+        let language = if is_english() { CdrExportLanguage::En } else { CdrExportLanguage::Zh };
+        let language = (is_table(&chosen) && !values.ticked("raw")).then_some(language);
         let notify_application = values.some("notifyApplication");
         if values.text("when") == "again" {
             // The time is the schedule's: each export has what began since the one before.
@@ -70,9 +78,9 @@ fn order(
                 cron: values.some("cron"),
                 date_cells,
                 format: CdrExportFormat::ALL.iter().copied().find(|one| one.as_str() == chosen),
+                language,
                 notify_application,
                 zone: values.some("zone"),
-                ..Default::default()
             };
             work.run(create_cdr_export_schedule(&order).send(), |_| {
                 address::go("/exports?tab=scheduled");
@@ -80,16 +88,14 @@ fn order(
         } else {
             let format = CdrFileFormat::ALL.iter().copied().find(|one| one.as_str() == chosen);
             let conditions = Some(conditions::present());
-            let order = CdrExportOrder {
-                conditions,
-                date_cells,
-                format,
-                notify_application,
-                ..Default::default()
-            };
+            let order = CdrExportOrder { conditions, date_cells, format, language, notify_application };
             work.run(create_cdr_export(&order).send(), move |export| exporting.set(Some(export)));
         }
     })
+}
+
+fn is_table(format: &str) -> bool {
+    matches!(format, "xlsx" | "csv")
 }
 
 /// Which application's system is told when the file is ready: one that has an address for it.

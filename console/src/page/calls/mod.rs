@@ -14,8 +14,8 @@ use crate::api::operations::{list_applications, list_cdrs};
 use crate::api::types::ApplicationResources;
 use crate::lang::t;
 use crate::page::try_it::way;
-use crate::part::{cursor, empty, filters, head, load, nothing, pager, table};
-use crate::time;
+use crate::part::{cursor, empty, filters, head, link, load, pager, table};
+use crate::{address, time};
 
 pub use exports::page as exports;
 
@@ -62,10 +62,16 @@ fn named(found: Option<ApplicationResources>) -> Vec<(String, String)> {
 
 fn none() -> AnyView {
     if conditions::are_there() {
+        // The search box cannot tell a numeric order number from a phone number.
+        let number = address::asked("to");
+        let instead = (!number.is_empty()).then(|| {
+            let to = format!("/calls?userData={}", address::part(&number));
+            link(&to, "search", t("改为按用户数据查找", "Search user data instead"))
+        });
         return empty(
             t("没有符合条件的话单", "No matching call records"),
             t("请调整或清除筛选条件。", "Change or clear the filters."),
-            nothing(),
+            instead.into_any(),
         );
     }
     empty(

@@ -4,6 +4,7 @@ mod change;
 mod draft;
 mod list;
 mod new;
+mod numbers;
 mod one;
 mod plan;
 mod rehearsal;

@@ -133,52 +133,9 @@ fn numbers(id: String, campaign: Load<Campaign>) -> AnyView {
     };
     let all = move || {
         listed.track();
-        each(id.clone())
+        super::numbers::view(id.clone())
     };
     view! { {more}{all} }.into_any()
-}
-
-/// Pages go by place in the list.
-fn each(id: String) -> AnyView {
-    let wanted = id.clone();
-    let found =
-        load(move || list_campaign_numbers(&wanted).with("limit", "50").with("after", &cursor()));
-    let columns = || {
-        vec![
-            column(t("号码", "Number"), "num", |one: &CampaignNumber| {
-                one.number.clone().into_any()
-            }),
-            column(t("结果", "Result"), "", fate),
-            column(t("通话", "Calls"), "num", |one| one.calls.into_any()),
-            column(t("下次", "Next"), "num", |one| time::when_some(one.next_at.as_ref())),
-            column(t("用户数据", "User data"), "wide", |one| one.userdata.clone().into_any()),
-        ]
-    };
-    let none = || empty(t("没有号码", "No numbers"), "", nothing());
-    view! {
-        <p class="right">{download("numbers.csv", t("下载全部", "Download all"), "text/csv", move || download_campaign_numbers(&id))}</p>
-        {listing(found, |page| (page.numbers, page.next_after.map(|after| after.to_string())), columns, None, none)}
-    }
-    .into_any()
-}
-
-fn fate(one: &CampaignNumber) -> AnyView {
-    let (tone, word) = match one.result.as_deref() {
-        Some("confirmed") => (Tone::Good, t("按键确认", "Confirmed")),
-        Some("answered") => (Tone::Good, t("接听", "Answered")),
-        Some("no_answer" | "noAnswer") => (Tone::Warn, t("无人接听", "No answer")),
-        Some("busy") => (Tone::Warn, t("占线", "Busy")),
-        Some("declined") => (Tone::Warn, t("拒接", "Declined")),
-        Some("no_such_number" | "noSuchNumber") => (Tone::Bad, t("空号", "Unallocated number")),
-        Some("refused") => (Tone::Bad, t("规则拦截", "Blocked by policy")),
-        Some("cancelled") => (Tone::Plain, t("已取消", "Cancelled")),
-        Some(_) => (Tone::Bad, t("接续失败", "Connection failed")),
-        None if one.state == "out" => (Tone::Busy, t("正在呼叫", "In progress")),
-        None => (Tone::Plain, t("等待", "Waiting")),
-    };
-    let why = one.rule.as_deref().map(|rule| crate::words::call_rule(rule).to_owned());
-    let why = why.map(|why| view! { <span class="soft">{why}</span> });
-    view! { <span class="stack">{badge(tone, word)}{why}</span> }.into_any()
 }
 
 /// What it goes by: a form while it is paused.

@@ -52,6 +52,7 @@ struct Resources {
 struct Written {
     resource: Resource,
     minted: Vec<Minted>,
+    warnings: Vec<String>,
 }
 
 /// A secret that is told once.

@@ -9,7 +9,7 @@ use super::{Resource, Written};
 use crate::api::Request;
 use crate::lang::t;
 use crate::part::{
-    Load, Tone, Work, badge, column, copy, dialog as dialog_of, link, nothing, table, toast,
+    Load, Tone, Work, badge, column, copy, dialog as dialog_of, icon, link, nothing, table, toast,
 };
 
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
@@ -17,6 +17,7 @@ use crate::part::{
 pub struct Changes {
     changes: Vec<Change>,
     problems: Vec<String>,
+    warnings: Vec<String>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Deserialize)]
@@ -93,6 +94,7 @@ pub fn dialog(planned: Plan, resource: Load<Resource>) -> AnyView {
         ];
         view! {
             <ul class="problems">{problems.collect_view()}</ul>
+            {warnings(&changes.warnings)}
             {table(&changes.changes, &columns, None)}
             {files.map(|(old, new)| lines(&old, &new))}
             {work.trouble()}
@@ -104,6 +106,11 @@ pub fn dialog(planned: Plan, resource: Load<Resource>) -> AnyView {
         .into_any()
     };
     dialog_of(open, t("确认更改", "Review changes"), content)
+}
+
+fn warnings(warnings: &[String]) -> AnyView {
+    let items = warnings.iter().map(|text| view! { <li class="trouble warning">{icon("warn")}{text.clone()}</li> }.into_any());
+    view! { <ul class="problems">{items.collect_view()}</ul> }.into_any()
 }
 
 /// What differs in the file, as tools for versions show it.
@@ -136,6 +143,7 @@ pub fn told(written: &Written, on: &str) -> AnyView {
         view! { <div><dt>{one.name.clone()}</dt><dd><code>{one.secret.clone()}</code>{copy(&one.secret)}</dd></div> }.into_any()
     });
     view! {
+        {warnings(&written.warnings)}
         <section class="panel once" role="status">
             <p>{t("请立即复制并妥善保存以下内容，之后不再显示。", "Copy these values now. They will not be shown again.")}</p>
             <dl>{secrets.collect_view()}</dl>

@@ -1,0 +1,33 @@
+//! What a text in a search field is taken for.
+
+/// Whether the text is the last digits of a number rather than a whole one.
+pub fn is_suffix(text: &str) -> bool {
+    (4..=9).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// Whether the text looks like a phone number or its last digits, rather than user data.
+pub fn is_phone_number(text: &str) -> bool {
+    let digits: String = text.chars().filter(|c| !matches!(c, ' ' | '-' | '(' | ')')).collect();
+    let is_whole = match (digits.as_bytes(), digits.len()) {
+        ([b'+' | b'0', ..], 8..=17) | ([b'1', ..], 11) | ([b'8', b'6', ..], 13) => true,
+        ([b'4' | b'8', b'0', b'0', ..], 10) => true,
+        _ => false,
+    };
+    is_suffix(text) || is_whole && digits.bytes().skip(1).all(|byte| byte.is_ascii_digit())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn numbers_are_told_from_order_numbers() {
+        for text in ["0001", "13800100001", "+86 138-0010-0001", "010-80001001", "4008001234"] {
+            assert!(is_phone_number(text), "{text}");
+            assert_eq!(is_suffix(text), text == "0001", "{text}");
+        }
+        for text in ["order-42", "42", "20261225000042", "2026-1225", "1380010000x", "订单7", ""] {
+            assert!(!is_phone_number(text), "{text}");
+        }
+    }
+}
