@@ -122,8 +122,8 @@ pub struct CdrObject {
     pub reason: String,
     /// The confirming key.
     pub input_key: String,
-    /// Known for stored records. Not part of the published object.
-    #[serde(skip)]
+    /// Known for stored records; left out of a call's own callback.
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub outcome: Option<CallOutcome>,
 }
 

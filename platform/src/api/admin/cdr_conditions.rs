@@ -218,9 +218,9 @@ fn suffix(field: &str, digits: Option<String>) -> Result<Option<String>, AppErro
     Ok(digits)
 }
 
-/// Text that is compared with user data. PostgreSQL accepts no NUL in it.
+/// Text that is compared with user data.
 pub(super) fn search_text(field: &str, text: Option<String>) -> Result<Option<String>, AppError> {
-    if text.as_ref().is_some_and(|text| text.len() > MAX_USERDATA_BYTES || text.contains('\0')) {
+    if text.as_ref().is_some_and(|text| text.len() > MAX_USERDATA_BYTES) {
         let expected = format!("expected at most {MAX_USERDATA_BYTES} bytes of text");
         return Err(AppError::field(BAD_PARAMETER, field, expected));
     }

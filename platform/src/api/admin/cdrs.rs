@@ -53,7 +53,7 @@ struct CallDetailRecord {
     reason: String,
     /// The confirmation key that was pressed.
     input_key: String,
-    /// Not included in callbacks or JSON Lines exports.
+    /// Absent from the callback that is sent when a call ends.
     #[oai(skip_serializing_if_is_none)]
     outcome: Option<Outcome>,
 }

@@ -71,13 +71,14 @@ async fn records_are_searched_by_every_condition() {
     let rest = world.read(&format!("/api/v1/cdrs?limit=2&cursor={cursor}")).await;
     assert_eq!(listed(&rest), everything[2..]);
     assert_eq!(rest.body.get("nextCursor"), None);
+    let too_long = format!("userData={}", "x".repeat(4_097));
     for (query, field) in [
         ("result=2", "result"),
         ("byeType=9", "byeType"),
         ("to=x", "to"),
         ("toSuffix=12", "toSuffix"),
         ("fromSuffix=12%254", "fromSuffix"),
-        ("userData=a%00", "userData"),
+        (too_long.as_str(), "userData"),
         ("since=now", "since"),
         ("since=2026-11-25T00:00:00Z&until=2026-11-24T00:00:00Z", "until"),
         ("limit=0", "limit"),
