@@ -53,6 +53,7 @@ pub fn view(
             let request = Request::<Campaign>::to("PUT", &address).json(&definition);
             work.run(request.send(), move |changed| {
                 toast(note);
+                crate::part::warn_of(changed.warnings.as_deref().unwrap_or_default());
                 is_changed.set(false);
                 campaign.put(changed);
                 saved();

@@ -46,6 +46,7 @@ fn fill(description: Arc<Description>, mut definition: Value) -> AnyView {
     let form = form(work, sheet.view("NewCampaign"), t("保存", "Save"), move |_| {
         let request = Request::<Campaign>::to("POST", "/api/v1/campaigns").json(&sheet.document());
         work.run(request.send(), |made| {
+            crate::part::warn_of(&made.warnings.unwrap_or_default());
             address::go(&format!("/campaigns/{}", made.progress.campaign_id));
         });
     });

@@ -3,15 +3,11 @@
 use leptos::prelude::*;
 
 use super::{SCOPE, change, draft, list, plan, report, runs, slices, state};
-use crate::api::operations::{
-    cancel_campaign, download_campaign_numbers, get_campaign, list_campaign_numbers,
-    pause_campaign, resume_campaign,
-};
-use crate::api::types::{Campaign, CampaignNumber};
+use crate::api::operations::{cancel_campaign, get_campaign, pause_campaign, resume_campaign};
+use crate::api::types::Campaign;
 use crate::lang::t;
 use crate::part::{
-    Load, Tone, badge, button, column, confirm, cursor, download, empty, facts, head, link,
-    listing, load, nothing, split, table, tabs,
+    Load, button, column, confirm, facts, head, link, load, nothing, split, table, tabs,
 };
 use crate::{session, time};
 

@@ -57,6 +57,7 @@ pub fn new(kind: Kind) -> AnyView {
     };
     let done = move |written: Written| {
         if written.minted.is_empty() {
+            crate::part::warn_of(&written.warnings);
             address::go(&next(&written));
         } else {
             made.set(Some(written));
