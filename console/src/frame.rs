@@ -179,7 +179,8 @@ fn search() -> AnyView {
         if ["CV", "CA", "RQ"].iter().any(|kind| wanted.starts_with(kind)) {
             address::go(&format!("/conversations/{}", address::part(wanted)));
         } else if !wanted.is_empty() {
-            let filter = if yunling_console_pure::is_phone_number(wanted) { "to" } else { "userData" };
+            let filter =
+                if yunling_console_pure::is_phone_number(wanted) { "to" } else { "userData" };
             address::go(&format!("/calls?{filter}={}", address::part(wanted)));
         }
     };

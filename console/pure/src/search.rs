@@ -26,7 +26,8 @@ mod tests {
             assert!(is_phone_number(text), "{text}");
             assert_eq!(is_suffix(text), text == "0001", "{text}");
         }
-        for text in ["order-42", "42", "20261225000042", "2026-1225", "1380010000x", "订单7", ""] {
+        for text in ["order-42", "42", "20261225000042", "2026-1225", "1380010000x", "订单7", ""]
+        {
             assert!(!is_phone_number(text), "{text}");
         }
     }

@@ -86,7 +86,10 @@ fn response(sent: TestEventResult) -> AnyView {
         TestEventOutcome::Rejected => (
             Tone::Bad,
             t("被拒绝", "Rejected"),
-            t("业务系统需返回 2xx。请检查路径和签名密钥。", "Your server must return 2xx. Check the path and the signing secret."),
+            t(
+                "业务系统需返回 2xx。请检查路径和签名密钥。",
+                "Your server must return 2xx. Check the path and the signing secret.",
+            ),
         ),
         TestEventOutcome::Blocked => (
             Tone::Bad,
@@ -99,7 +102,10 @@ fn response(sent: TestEventResult) -> AnyView {
         TestEventOutcome::Failed => (
             Tone::Bad,
             t("无响应", "No response"),
-            t("请检查域名、端口、证书和防火墙。", "Check the host name, port, certificate and firewall."),
+            t(
+                "请检查域名、端口、证书和防火墙。",
+                "Check the host name, port, certificate and firewall.",
+            ),
         ),
     };
     let attempt = sent.attempt;

@@ -77,7 +77,7 @@ fn draw(month: MonthlyUsage) -> AnyView {
     ];
     let about = format!("{}{}", total.calls, t(" 通呼叫，按天统计", " calls, by day"));
     let drawn = month.days.iter().enumerate().map(|(at, day)| Bar {
-        label: day.date.get(5..).filter(|_| at % 5 == 0).unwrap_or_default().to_owned(),
+        label: day.date.get(5..).filter(|_| at % 5 == 2).unwrap_or_default().to_owned(),
         told: format!("{}  {} / {}", day.date, day.usage.answered, day.usage.calls),
         whole: day.usage.calls as f64,
         part: day.usage.answered as f64,

@@ -35,9 +35,8 @@ pub fn present() -> CdrConditions {
     let some = |name: &str| Some(asked(name)).filter(|value| !value.is_empty());
     let (kind, cause, result) = (asked("callType"), asked("cause"), asked("result"));
     let (start, end) = period(&asked("period"));
-    let instants = |name: &str, bound: Option<String>| {
-        time::of_field(&asked(name)).into_iter().chain(bound)
-    };
+    let instants =
+        |name: &str, bound: Option<String>| time::of_field(&asked(name)).into_iter().chain(bound);
     CdrConditions {
         agent: some("agent"),
         application: some("application"),
@@ -78,10 +77,10 @@ pub fn fields(applications: &[(String, String)]) -> Vec<Field> {
         text("to", label("to")).example(digits),
         text("userData", label("userData")).example(t("完全匹配", "Exact match")),
         few("result"),
+        few("callType"),
         few("period"),
         moment("since", label("since")),
         moment("until", label("until")),
-        few("callType"),
         among("application", applications),
         text("from", label("from")).example(digits),
         few("cause"),
@@ -97,7 +96,14 @@ pub fn fields(applications: &[(String, String)]) -> Vec<Field> {
 fn few(name: &'static str) -> Field {
     let values: &[&str] = match name {
         "result" => &[
-            "0", "1", "no_answer", "busy", "declined", "no_such_number", "failed", "not_dialled",
+            "0",
+            "1",
+            "no_answer",
+            "busy",
+            "declined",
+            "no_such_number",
+            "failed",
+            "not_dialled",
             "not_connected",
         ],
         "period" => &["today", "yesterday", "7d", "30d"],
@@ -179,7 +185,8 @@ pub fn outcome(name: &str) -> &'static str {
 
 /// Conditions that the API gives back, in words.
 pub fn told(conditions: &Value) -> String {
-    let told = pairs(conditions).map(|(name, value)| format!("{} {}", label(name), word(name, &value)));
+    let told =
+        pairs(conditions).map(|(name, value)| format!("{} {}", label(name), word(name, &value)));
     let told: Vec<String> = told.collect();
     if told.is_empty() { t("全部", "All").to_owned() } else { told.join(t("，", ", ")) }
 }

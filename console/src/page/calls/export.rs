@@ -8,8 +8,8 @@ use super::exports::{is_under_way, size, state, way_on};
 use crate::address;
 use crate::api::operations::{create_cdr_export, create_cdr_export_schedule, get_cdr_export};
 use crate::api::types::{
-    ApplicationResources, CdrConditions, CdrExport, CdrExportFormat, CdrExportLanguage, CdrExportOrder,
-    CdrExportScheduleOrder, CdrFileFormat,
+    ApplicationResources, CdrConditions, CdrExport, CdrExportFormat, CdrExportLanguage,
+    CdrExportOrder, CdrExportScheduleOrder, CdrFileFormat,
 };
 use crate::lang::{is_english, t};
 use crate::part::{Load, Values, Work, check, choice, dialog, form, icon, link, load, text};
@@ -49,7 +49,10 @@ fn order(
     let keep = move |event| chosen.set(event_target_value(&event));
     let has_columns = Memo::new(move |_| is_table(&chosen.read()));
     let raw = move || {
-        let hint = t("适合程序读取：列名和取值与 API 一致。", "For programs: headers and values match the API.");
+        let hint = t(
+            "适合程序读取：列名和取值与 API 一致。",
+            "For programs: headers and values match the API.",
+        );
         check("raw", t("使用 API 字段名", "Use API field names")).hint(hint).view(Some(work))
     };
     let fields = view! {
@@ -88,7 +91,8 @@ fn order(
         } else {
             let format = CdrFileFormat::ALL.iter().copied().find(|one| one.as_str() == chosen);
             let conditions = Some(conditions::present());
-            let order = CdrExportOrder { conditions, date_cells, format, language, notify_application };
+            let order =
+                CdrExportOrder { conditions, date_cells, format, language, notify_application };
             work.run(create_cdr_export(&order).send(), move |export| exporting.set(Some(export)));
         }
     })

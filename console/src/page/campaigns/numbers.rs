@@ -20,7 +20,8 @@ pub fn view(id: String) -> AnyView {
         let request = list_campaign_numbers(&listed).with_asked(&FILTERS);
         request.with("limit", "50").with("after", &cursor())
     });
-    let statuses = CampaignNumberStatus::ALL.iter().map(|one| (one.as_str(), status(one.as_str()).1));
+    let statuses =
+        CampaignNumberStatus::ALL.iter().map(|one| (one.as_str(), status(one.as_str()).1));
     let statuses: Vec<_> = std::iter::once(("", t("全部", "All"))).chain(statuses).collect();
     let fields = vec![
         text("search", t("号码或用户数据", "Number or user data")),
@@ -56,7 +57,9 @@ fn columns(campaign: String) -> Vec<Column<CampaignNumber>> {
         column_with("", "", move |one: &CampaignNumber| {
             let (campaign, number) = (address::part(&campaign), address::part(&one.number));
             let calls = address::href(&format!("/calls?requestId={campaign}&to={number}"));
-            (one.calls > 0).then(|| view! { <a href=calls>{t("查看通话", "View calls")}</a> }).into_any()
+            (one.calls > 0)
+                .then(|| view! { <a href=calls>{t("查看通话", "View calls")}</a> })
+                .into_any()
         }),
     ]
 }

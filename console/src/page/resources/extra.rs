@@ -18,7 +18,8 @@ pub fn actions(path: &str, one: &Resource) -> AnyView {
     match path {
         "accounts" | "sub-accounts" => enter(one),
         "applications" => {
-            let media = link(&format!("/media?application={key}"), "media", t("语音文件", "Audio files"));
+            let media =
+                link(&format!("/media?application={key}"), "media", t("语音文件", "Audio files"));
             view! { {crate::page::test_event::button(Some(key))}{media} }.into_any()
         }
         "flows" => crate::page::try_it::inbound_link(),

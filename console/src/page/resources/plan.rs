@@ -109,7 +109,9 @@ pub fn dialog(planned: Plan, resource: Load<Resource>) -> AnyView {
 }
 
 fn warnings(warnings: &[String]) -> AnyView {
-    let items = warnings.iter().map(|text| view! { <li class="trouble warning">{icon("warn")}{text.clone()}</li> }.into_any());
+    let items = warnings.iter().map(|text| {
+        view! { <li class="trouble warning">{icon("warn")}{text.clone()}</li> }.into_any()
+    });
     view! { <ul class="problems">{items.collect_view()}</ul> }.into_any()
 }
 
