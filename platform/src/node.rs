@@ -39,6 +39,8 @@ use crate::{http, start_resources};
 const NODE_LEASE_MS: i64 = 30_000;
 /// How often it is renewed, and identifiers are reserved ahead.
 const NODE_RENEW: Duration = Duration::from_secs(1);
+/// How long SIP probes succeed after a renewal, which shows that the database takes writes.
+const SIP_AVAILABLE: Duration = Duration::from_secs(5);
 /// How often the stored configuration's version is looked at.
 const CONFIG_LOOK: Duration = Duration::from_secs(1);
 /// How often figures that nobody fetched are folded together.
@@ -220,12 +222,19 @@ impl Node {
     fn start_chores(&self, mint: Arc<IdMint>) {
         let (lease, stopping) = (Arc::clone(&self.lease), self.stopping.clone());
         let lost = self.lost.clone();
+        let (switch, draining) = (self.switch.clone(), self.draining.clone());
         self.chores.spawn(async move {
             let mut tick = tokio::time::interval(NODE_RENEW);
             while stopping.run_until_cancelled(tick.tick()).await.is_some() {
                 let now = SystemClock.now();
                 match lease.renew(now.plus_ms(NODE_LEASE_MS)).await {
-                    Ok(()) => {}
+                    Ok(()) => {
+                        if let Some(switch) = &switch {
+                            let is_draining = draining.is_cancelled();
+                            let time = if is_draining { Duration::ZERO } else { SIP_AVAILABLE };
+                            switch.report_available_for(time);
+                        }
+                    }
                     Err(error @ StoreError::NodeTaken { .. }) => {
                         tracing::error!(%error, "this node has lost its number and stops");
                         lost.cancel();

@@ -106,6 +106,14 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
             respond(core, &request, source, &status);
             return None;
         }
+        (Method::Options, _)
+            if request.tag_of_to().is_none()
+                && core.available_until.lock().is_some_and(|until| until <= Instant::now())
+                && !core.sources.matching(source).is_empty() =>
+        {
+            respond(core, &request, back, &Status::new(503));
+            return None;
+        }
         // The platform places all calls of WebPhones.
         (Method::Invite, _) if request.tag_of_to().is_none() && !source.is_websocket() => {}
         _ => return route(core, request, source, Purpose::FollowUp),

@@ -76,6 +76,8 @@ struct Core {
     /// No new calls are taken.
     draining: AtomicBool,
     closed: AtomicBool,
+    /// After this, OPTIONS from trunks get 503.
+    available_until: parking_lot::Mutex<Option<std::time::Instant>>,
 }
 
 impl Drop for Core {
@@ -152,6 +154,7 @@ impl Switch {
             tracer,
             draining: AtomicBool::new(false),
             closed: AtomicBool::new(false),
+            available_until: parking_lot::Mutex::default(),
         });
         let weak = Arc::downgrade(&core);
         core.registry.on_request(Box::new(move |request, back| {
@@ -176,6 +179,12 @@ impl Switch {
     /// [`Switch::close`], too.
     pub fn certificate_of(&self, peer: &Peer) -> Option<Vec<u8>> {
         self.core.stack.certificate_of(peer)
+    }
+
+    /// Answers OPTIONS from trunks with 200 for this long, and then with 503, so that a carrier or
+    /// proxy sends its calls elsewhere (RFC 3261 §11.2). Until the first call, there is no limit.
+    pub fn report_available_for(&self, duration: Duration) {
+        *self.core.available_until.lock() = Some(std::time::Instant::now() + duration);
     }
 
     /// Legs that have not ended.
