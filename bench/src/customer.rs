@@ -31,9 +31,9 @@ const LOOK: Duration = Duration::from_millis(50);
 /// It ends with its standard input.
 #[derive(clap::Args)]
 pub(crate) struct Customer {
-    /// The platform's HTTP address
-    #[arg(long)]
-    api: SocketAddr,
+    /// A node's HTTP address; repeat it to spread the connections over several nodes
+    #[arg(long, required = true)]
+    api: Vec<SocketAddr>,
     /// The account
     #[arg(long)]
     account: String,
@@ -113,9 +113,10 @@ impl Customer {
         let (sender, orders) = mpsc::channel(count.max(1));
         let (orders, answers) = (Arc::new(Turn::new(orders)), Arc::new(Mutex::default()));
         let lanes: Vec<_> = (0..self.connections)
-            .map(|_| {
+            .map(|lane| {
+                let api = self.api[lane % self.api.len()];
                 let (orders, answers) = (Arc::clone(&orders), Arc::clone(&answers));
-                tokio::spawn(Arc::clone(self).lane(orders, answers))
+                tokio::spawn(Arc::clone(self).lane(api, orders, answers))
             })
             .collect();
         let start = Instant::now();
@@ -160,6 +161,7 @@ impl Customer {
     /// One connection. It is made anew where it broke.
     async fn lane(
         self: Arc<Self>,
+        api: SocketAddr,
         orders: Arc<Turn<mpsc::Receiver<Order>>>,
         answers: Arc<Mutex<Answers>>,
     ) {
@@ -167,8 +169,8 @@ impl Customer {
         let mut buffer = Vec::new();
         loop {
             let Some(order) = orders.lock().await.recv().await else { return };
-            let request = self.request(&order.to);
-            let asking = ask(&mut connection, self.api, &request, &mut buffer);
+            let request = self.request(api, &order.to);
+            let asking = ask(&mut connection, api, &request, &mut buffer);
             let answer = tokio::time::timeout(PATIENCE, asking).await;
             let took = order.due.elapsed();
             let mut answers = answers.lock();
@@ -187,7 +189,7 @@ impl Customer {
         }
     }
 
-    fn request(&self, to: &str) -> Vec<u8> {
+    fn request(&self, api: SocketAddr, to: &str) -> Vec<u8> {
         let body = json!({
             "appid": self.appid,
             "to": to,
@@ -200,7 +202,7 @@ impl Customer {
             "POST /Accounts/{}/VoiceNotices HTTP/1.1\r\nHost: {}\r\nAuthorization: Basic {secret}\r\n\
              Content-Type: application/json\r\nContent-Length: {}\r\n\r\n{body}",
             self.account,
-            self.api,
+            api,
             body.len()
         )
         .into_bytes()

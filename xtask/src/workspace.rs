@@ -14,6 +14,7 @@ const CLONE_STAMP: &str = ".yunling-clone";
 pub(crate) struct Workspace {
     root: PathBuf,
     target_dir: PathBuf,
+    given_binary: Option<PathBuf>,
 }
 
 impl Workspace {
@@ -30,7 +31,21 @@ impl Workspace {
             Some(dir) => std::path::absolute(dir)?,
             None => user_cache_dir()?.join("yunling").join("target"),
         };
-        Ok(Self { root, target_dir })
+        Ok(Self { root, target_dir, given_binary: None })
+    }
+
+    /// The same workspace, with the executable that a `--binary` option names.
+    pub(crate) fn with_binary(&self, binary: Option<PathBuf>) -> Result<Self> {
+        let resolve = |file: PathBuf| {
+            file.canonicalize().with_context(|| format!("--binary {}", file.display()))
+        };
+        let given_binary = binary.map(resolve).transpose()?;
+        Ok(Self { root: self.root.clone(), target_dir: self.target_dir.clone(), given_binary })
+    }
+
+    /// The `yunling` to use instead of building one.
+    pub(crate) fn given_binary(&self) -> Option<&Path> {
+        self.given_binary.as_deref()
     }
 
     /// The root of the clone.

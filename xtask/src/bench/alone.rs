@@ -17,8 +17,10 @@ use super::{Length, Tools};
 pub(super) const ENGINE: IpAddr = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 1));
 /// How long a callee rings, as in callee.xml.
 pub(super) const RING_S: f64 = 0.3;
-/// The share of packets in time below which a rate is not clean.
-pub(super) const CLEAN: f64 = 0.98;
+/// A clean run has at least this share of the bare loop's share of packets on time.
+const CLEAN: f64 = 0.98;
+/// How long the bare loop runs to judge one attempt.
+const SAMPLE: Duration = Duration::from_secs(3);
 /// How long what is steady is watched.
 const WINDOW: Duration = Duration::from_secs(8);
 /// How long the memory of ended calls may take to come back before it is looked at.
@@ -60,15 +62,6 @@ pub(super) struct Outcome {
 impl Outcome {
     fn cpu_s_per_1_000(&self) -> f64 {
         1_000.0 * self.spent.cpu_s() / f64::from(self.load.calls)
-    }
-
-    /// Whether nothing went wrong: every call spoken to, nothing repeated, nothing lost, packets
-    /// in time.
-    fn is_clean(&self) -> bool {
-        self.ended["played"] == self.load.calls
-            && self.seen.retransmissions == 0
-            && self.heard["lost"] == 0
-            && self.heard["in_time"].as_f64().unwrap_or(0.0) >= CLEAN
     }
 
     fn to_json(&self) -> Value {
@@ -132,28 +125,33 @@ impl Alone<'_, '_> {
         Ok(Outcome { spent, before, window, after, ended, heard, seen, load })
     }
 
-    /// (a) What 300 calls at once cost.
-    pub(super) fn cost(&mut self, length: Length, peer: Option<f64>) -> Result<Row> {
-        let outcome = self.run(Load::steady(300.0, 8.0, length.of(1_000, 450)), false)?;
-        let what = "engine, 8 s prompt, 300 at once: CPU-s per 1,000 notices";
-        Ok(Row::new('a', what, outcome.cpu_s_per_1_000(), outcome.to_json())
-            .aim(Aim::AtMost(2.7))
-            .peer(peer))
+    /// (a) CPU seconds per 1,000 notices.
+    pub(super) fn cost(&mut self, load: Load) -> Result<(f64, Value)> {
+        let outcome = self.run(load, false)?;
+        Ok((outcome.cpu_s_per_1_000(), outcome.to_json()))
     }
 
-    /// (c) The highest rate that is clean.
-    pub(super) fn rate(&mut self, length: Length, peer: Option<f64>) -> Result<Row> {
-        let steps =
-            length.of(&[300.0, 450.0, 600.0, 750.0, 900.0, 1_050.0, 1_200.0][..], &[300.0, 750.0]);
-        let seconds = length.of(6.0, 4.0);
-        let (highest, tried) = climb(steps, |per_s| {
-            let load = Load { calls: (per_s * seconds) as u32, per_s, prompt_s: 1.0 };
-            let outcome = self.run(load, false)?;
-            Ok((outcome.is_clean(), outcome.to_json()))
-        })?;
-        Ok(Row::new('c', "engine, 1 s prompt: clean notices per second", highest, tried)
-            .aim(Aim::AtLeast(750.0))
-            .peer(peer))
+    /// (c) Whether every call of a load is played, with nothing repeated, lost or late.
+    pub(super) fn attempt(&mut self, load: Load) -> Result<(bool, Value)> {
+        let outcome = self.run(load, false)?;
+        let mut seen = outcome.to_json();
+        let is_clean = outcome.ended["played"] == load.calls
+            && outcome.seen.retransmissions == 0
+            && outcome.heard["lost"] == 0
+            && self.is_on_time(in_time(&outcome.heard), load, &mut seen)?;
+        Ok((is_clean, seen))
+    }
+
+    /// Compares a share of packets on time with that of the bare loop, which runs now with the
+    /// same number of streams. Its share is added to `seen`.
+    pub(super) fn is_on_time(&mut self, share: f64, load: Load, seen: &mut Value) -> Result<bool> {
+        if share >= CLEAN {
+            return Ok(true);
+        }
+        let (_, bare) = self.bare_percent((load.per_s * load.prompt_s).ceil() as usize, SAMPLE)?;
+        let bare = in_time(&bare["heard"]);
+        seen["bare_loop_in_time"] = bare.into();
+        Ok(share > 0.0 && share >= CLEAN * bare)
     }
 
     /// (d), (e) What so many prompts at once cost, how even their packets are, what they take of
@@ -173,20 +171,26 @@ impl Alone<'_, '_> {
                 "whole": outcome.to_json(),
             });
             let share = 100.0 * spent.share();
-            let in_time = 100.0 * heard["in_time"].as_f64().unwrap_or(0.0);
+            let on_time = in_time(heard);
             let gap = |name: &str| heard[name].as_f64().unwrap_or(f64::NAN);
             if wanted.spacing {
-                let aims = (*calls == 1_000).then_some((Aim::AtMost(35.0), Aim::AtLeast(99.0)));
-                let row = Row::new('d', format!("{calls} prompts: % of a core"), share, detail);
-                rows.push(aims.map_or(row.clone(), |(most, _)| row.aim(most)));
+                let (bare_share, bare) = self.bare_percent(*calls as usize, WINDOW)?;
+                rows.push(Row::new('d', format!("{calls} prompts: % of a core"), share, detail));
                 let what = format!(
                     "{calls} prompts: % of packets within 20±2 ms (p50 {:.1}, p99 {:.1}, max {:.1} ms)",
                     gap("gap_p50_ms"),
                     gap("gap_p99_ms"),
                     gap("gap_max_ms"),
                 );
-                let row = Row::new('d', what, in_time, heard.clone());
-                rows.push(aims.map_or(row.clone(), |(_, least)| row.aim(least)));
+                rows.push(Row::new('d', what, 100.0 * on_time, heard.clone()));
+                for (name, ratio, aim) in [
+                    ("CPU", share / bare_share, Aim::AtMost(1.4)),
+                    ("packets on time", on_time / in_time(&bare["heard"]), Aim::AtLeast(0.99)),
+                ] {
+                    let what = format!("{calls} prompts: {name} ÷ bare loop");
+                    let row = Row::new('d', what, ratio, bare.clone());
+                    rows.push(if *calls == 1_000 { row.aim(aim) } else { row });
+                }
             }
             if wanted.memory && *calls == 1_000 {
                 let kb = |usage: &Usage| usage.rss_kb as f64;
@@ -217,10 +221,10 @@ impl Alone<'_, '_> {
         Ok(rows)
     }
 
-    /// (g) A bare loop that sends and receives as many packets.
-    pub(super) fn bare(&mut self) -> Result<Row> {
+    /// (g) CPU seconds of the bare loop for the packets of 1,000 notices of this load.
+    pub(super) fn bare_cost(&mut self, load: Load) -> Result<(f64, Value)> {
         let (percent, detail) = self.bare_percent(1_000, WINDOW)?;
-        Ok(Row::new('g', "a bare loop, the packets of 1,000 prompts: % of a core", percent, detail))
+        Ok((percent / 100.0 * load.prompt_s, detail))
     }
 
     /// The bare loop's percentage of a core for the packets of `calls` calls.
@@ -235,6 +239,8 @@ impl Alone<'_, '_> {
             calls.to_string(),
         ];
         let log = self.tools.out.join("bare.log");
+        // A port of an earlier stream may be used again.
+        self.callees.tell("forget")?;
         let bare = Program::ready("the bare loop", &self.tools.bench, arguments, &log)?;
         std::thread::sleep(Duration::from_secs(1));
         self.callees.reset()?;
@@ -262,30 +268,9 @@ fn upright(calls: u32) -> Load {
     Load { calls, per_s, prompt_s }
 }
 
-/// Tries one rate after the other, each once more where it was not clean, until one fails; gives
-/// the last clean one, 0 if none was, and all that was seen.
-pub(super) fn climb(
-    steps: &[f64],
-    mut attempt: impl FnMut(f64) -> Result<(bool, Value)>,
-) -> Result<(f64, Value)> {
-    let (mut highest, mut tried) = (0.0, Vec::new());
-    for per_s in steps {
-        let mut clean = false;
-        for _ in 0..2 {
-            let (was_clean, seen) = attempt(*per_s)?;
-            eprintln!("  {per_s}/s: {}", if was_clean { "clean" } else { "not clean" });
-            tried.push(json!({ "per_s": per_s, "clean": was_clean, "seen": seen }));
-            clean = was_clean;
-            if clean {
-                break;
-            }
-        }
-        if !clean {
-            break;
-        }
-        highest = *per_s;
-    }
-    Ok((highest, Value::Array(tried)))
+/// The share of packets on time in a report of the media tool.
+pub(super) fn in_time(heard: &Value) -> f64 {
+    heard["in_time"].as_f64().unwrap_or(0.0)
 }
 
 /// Where a SIP peer that says nothing may be.
@@ -295,22 +280,7 @@ pub(super) fn silent_address() -> SocketAddr {
 
 #[cfg(test)]
 mod tests {
-    #![expect(clippy::unwrap_used, reason = "a panic with its line is what a test is for")]
-
     use super::*;
-
-    #[test]
-    fn a_climb_ends_at_the_first_rate_that_fails_twice() {
-        let mut asked = Vec::new();
-        let (highest, _) = climb(&[1.0, 2.0, 3.0, 4.0], |per_s| {
-            asked.push(per_s);
-            let again = asked.iter().filter(|one| **one == per_s).count() == 2;
-            Ok((per_s < 2.0 || per_s == 2.0 && again, Value::Null))
-        })
-        .unwrap();
-        assert_eq!(highest, 2.0);
-        assert_eq!(asked, [1.0, 2.0, 2.0, 3.0, 3.0]);
-    }
 
     #[test]
     fn a_steady_load_keeps_its_calls_up() {

@@ -91,22 +91,10 @@ impl Bridges {
     fn measure(&self, tools: &Tools, parts: &BTreeSet<char>, rows: &mut Vec<Row>) -> Result<()> {
         let length = if self.quick { Length::Quick } else { Length::Full };
         let has = |part: char| parts.contains(&part);
-        let (mut plain, mut recorded, mut crowded) = (None, None, None);
-        if let Some(folder) = &self.peer {
-            let peer = Peer::start(folder, &tools.out)?;
-            if has('a') || has('e') {
-                say("(a) the peer's bridges");
-                plain = Some(peer.bridged(100, Recorded::No)?);
-            }
-            if has('b') {
-                say("(b) the peer's recordings");
-                recorded = Some(peer.bridged(100, Recorded::Yes)?);
-            }
-            if has('e') && length == Length::Full {
-                say("(e) the peer's crowd");
-                crowded = Some(peer.bridged(300, Recorded::No)?);
-            }
-        }
+        let peer = self.peer.as_deref().map(|folder| Peer::start(folder, &tools.out)).transpose()?;
+        // Each of the peer's runs comes just before ours with the same load.
+        let on_peer =
+            |count, recorded| peer.as_ref().map(|peer| peer.bridged(count, recorded)).transpose();
         let mut sides = Sides {
             tools,
             callers: Callees::side(tools, "caller", Media::Talker)?,
@@ -114,10 +102,12 @@ impl Bridges {
         };
         if has('a') || has('e') {
             say("(a) bridges");
+            let plain = on_peer(100, Recorded::No)?;
             let seen = sides.run(Load::plain(100))?;
             if has('a') {
                 let what = "100 conversations, undecoded: % of a core";
-                rows.push(seen.cost('a', what, Some(6.0), plain));
+                rows.push(seen.cost('a', what, plain));
+                rows.extend(seen.advantage('a', plain, 6.0));
             }
             if has('e') {
                 rows.push(seen.round_trip(100, plain));
@@ -125,24 +115,27 @@ impl Bridges {
         }
         if has('b') {
             say("(b) recordings");
+            let recorded = on_peer(100, Recorded::Yes)?;
             let seen = sides.run(Load { recorded: Recorded::Yes, ..Load::plain(100) })?;
             let what = "100 conversations, recorded: % of a core";
-            rows.push(seen.cost('b', what, Some(9.0), recorded));
+            rows.push(seen.cost('b', what, recorded));
+            rows.extend(seen.advantage('b', recorded, 7.5));
         }
         if has('c') {
             say("(c) A-law and µ-law");
             let seen = sides.run(Load { codec: Codec::Pcmu, ..Load::plain(100) })?;
             let what = "100 conversations, one law into the other: % of a core";
-            rows.push(seen.cost('c', what, None, None));
+            rows.push(seen.cost('c', what, None));
         }
         if has('d') {
             say("(d) three parties");
             let seen = sides.run(Load { parties: 3, ..Load::plain(100) })?;
             let what = "100 conversations of three, mixed: % of a core";
-            rows.push(seen.cost('d', what, None, None));
+            rows.push(seen.cost('d', what, None));
         }
         if has('e') {
             say("(e) the way through");
+            let crowded = if length == Length::Full { on_peer(300, Recorded::No)? } else { None };
             rows.push(sides.run(Load::plain(300))?.round_trip(300, crowded));
         }
         if has('f') {
@@ -160,13 +153,14 @@ impl Bridges {
 }
 
 impl Seen {
-    fn cost(&self, part: char, what: &str, aim: Option<f64>, peer: Option<Bridged>) -> Row {
-        let row = Row::new(part, what, self.percent_per_100, self.detail.clone())
-            .peer(peer.map(|peer| peer.percent_per_100));
-        match aim {
-            Some(most) => row.aim(Aim::AtMost(most)),
-            None => row,
-        }
+    fn cost(&self, part: char, what: &str, peer: Option<Bridged>) -> Row {
+        Row::new(part, what, self.percent_per_100, self.detail.clone())
+            .peer(peer.map(|peer| peer.percent_per_100))
+    }
+
+    fn advantage(&self, part: char, peer: Option<Bridged>, least: f64) -> Option<Row> {
+        let ratio = peer?.percent_per_100 / self.percent_per_100;
+        Some(Row::new(part, "the peer's CPU ÷ ours", ratio, Value::Null).aim(Aim::AtLeast(least)))
     }
 
     fn round_trip(&self, conversations: u32, peer: Option<Bridged>) -> Row {

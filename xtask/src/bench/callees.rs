@@ -86,13 +86,18 @@ impl<'a> Callees<'a> {
 
     /// Begins to answer, at most so many calls.
     pub(super) fn answer(&mut self, calls: u32) -> Result<Answering> {
+        self.answer_as(self.name, calls)
+    }
+
+    /// The same, with files of another name, so that two sipp processes can run at once.
+    pub(super) fn answer_as(&mut self, name: &str, calls: u32) -> Result<Answering> {
         self.media.tell("forget")?;
         let at = free_udp(SIGNALLING)?;
         let folder = &self.tools.out;
-        let scenario = folder.join(format!("{}.xml", self.name));
+        let scenario = folder.join(format!("{name}.xml"));
         std::fs::write(&scenario, include_str!("callee.xml"))
             .with_context(|| format!("cannot write {}", scenario.display()))?;
-        let statistics = folder.join(format!("{}.csv", self.name));
+        let statistics = folder.join(format!("{name}.csv"));
         // Absent is no fault.
         let _ = std::fs::remove_file(&statistics);
         let sipp = crate::provision::find("sipp").context("`sipp` is not there")?;
@@ -135,7 +140,7 @@ impl<'a> Callees<'a> {
             "sipp",
             &sipp,
             arguments,
-            &folder.join(format!("{}_sipp.log", self.name)),
+            &folder.join(format!("{name}_sipp.log")),
         )?;
         bound(at, &mut sipp)?;
         Ok(Answering { sipp, statistics, at })

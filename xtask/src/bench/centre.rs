@@ -22,7 +22,7 @@ const SETTLE: Duration = Duration::from_secs(2);
 /// With less audio than this, the node did not do the work that its CPU time stands for.
 const MIN_AUDIO_SHARE: f64 = 0.9;
 
-/// Options of `bench queue` and `bench agents`.
+/// Options of `bench queue`, `bench agents` and `bench cluster`.
 #[derive(clap::Args)]
 pub(super) struct Options {
     /// A smaller load for a shorter time, to check that the benchmark works

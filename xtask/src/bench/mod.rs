@@ -11,45 +11,43 @@ mod cdr;
 mod centre;
 mod child;
 mod database;
+mod cluster;
 mod deliveries;
 mod node;
+mod notices;
 mod peer;
 mod queue;
 mod relay;
+mod rounds;
+mod search;
 mod table;
 mod usage;
 mod whole;
 
-use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result};
 use serde_json::{Value, json};
 
-use crate::postgres;
-use crate::provision;
 use crate::workspace::{Workspace, run};
-use alone::{Alone, Wanted};
-use callees::Callees;
-use peer::Peer;
 use table::Row;
-use whole::{Database, Whole};
-
-/// The parts, in the order in which they run.
-const PARTS: &[char] = &['g', 'a', 'd', 'e', 'c', 'b', 'f'];
 
 /// Measure.
 #[derive(clap::Args)]
 pub(crate) struct Bench {
     #[command(subcommand)]
     subject: Subject,
+    /// Measure this `yunling` executable and build nothing. `yunling-bench` is taken from the same
+    /// folder, or else from the target directory
+    #[arg(long, global = true, value_name = "FILE")]
+    binary: Option<PathBuf>,
 }
 
 #[derive(clap::Subcommand)]
 enum Subject {
     /// Notices: their cost, their rate, the evenness of their packets
-    Notices(Notices),
+    Notices(notices::Notices),
     /// Conversations: the cost of bridges, recordings and mixes, the way of a packet through them
     Bridge(bridge::Bridges),
     /// Captchas: from request to INVITE, alone and beside a batch at full speed
@@ -64,27 +62,8 @@ enum Subject {
     Queue(centre::Options),
     /// Agents: the CPU of WebRTC legs, the latency of events, and the memory of idle agents
     Agents(centre::Options),
-}
-
-/// Options of `bench notices`.
-#[derive(clap::Args)]
-struct Notices {
-    /// A folder with another engine's scripts, measured in the same run
-    #[arg(long, value_name = "DIR")]
-    peer: Option<PathBuf>,
-    /// Fewer calls and fewer steps: under two minutes
-    #[arg(long)]
-    quick: bool,
-    /// Only these parts: a, b, c, d, e, f, g
-    #[arg(long, value_delimiter = ',', value_name = "PART,…")]
-    only: Vec<char>,
-    /// A PostgreSQL database to measure (c) on besides, empty; without it a throwaway server is
-    /// started where one is installed
-    #[arg(long, value_name = "URL")]
-    postgres: Option<String>,
-    /// Measure what was built before
-    #[arg(long)]
-    no_build: bool,
+    /// Clusters: the CPU per call of three nodes against one, and the takeover after `kill -9`
+    Cluster(centre::Options),
 }
 
 /// How much is measured.
@@ -132,17 +111,19 @@ impl Tools {
             Profile::Release => ("release", "release"),
             Profile::Dev => ("dev", "debug"),
         };
-        if !targets.is_empty() {
+        if !targets.is_empty() && workspace.given_binary().is_none() {
             workspace.claim_target_dir()?;
             // With `--package` each subject would select other features, and build all anew.
             run(workspace.cargo("build").args(["--profile", name, "--workspace"]).args(targets))?;
         }
-        let yunling = workspace.binary(folder);
-        let tools = Self {
-            bench: yunling.with_file_name("yunling-bench"),
-            yunling,
-            out: workspace.target_dir().join("bench"),
-        };
+        let yunling = workspace.given_binary().map_or(workspace.binary(folder), Path::to_owned);
+        let beside = |binary: &Path| binary.with_file_name("yunling-bench");
+        let mut bench = beside(&yunling);
+        if workspace.given_binary().is_some() && !bench.exists() {
+            let built = ["release", "debug"].map(|folder| beside(&workspace.binary(folder)));
+            bench = built.into_iter().find(|file| file.exists()).unwrap_or(bench);
+        }
+        let tools = Self { bench, yunling, out: workspace.target_dir().join("bench") };
         std::fs::create_dir_all(&tools.out)
             .with_context(|| format!("cannot make {}", tools.out.display()))?;
         Ok(tools)
@@ -151,6 +132,7 @@ impl Tools {
 
 impl Bench {
     pub(crate) fn run(self, workspace: &Workspace) -> Result<()> {
+        let workspace = &workspace.with_binary(self.binary)?;
         match self.subject {
             Subject::Notices(notices) => notices.run(workspace),
             Subject::Bridge(bridges) => bridges.run(workspace),
@@ -160,102 +142,8 @@ impl Bench {
             Subject::Deliveries(callbacks) => callbacks.run(workspace),
             Subject::Queue(options) => options.run(workspace, "queue", queue::measure),
             Subject::Agents(options) => options.run(workspace, "agents", agents::measure),
+            Subject::Cluster(options) => options.run(workspace, "cluster", cluster::measure),
         }
-    }
-}
-
-impl Notices {
-    fn run(self, workspace: &Workspace) -> Result<()> {
-        let parts = self.parts()?;
-        provision::ensure(provision::BUILD)?;
-        provision::ensure(provision::BENCH)?;
-        let targets: &[&str] = if self.no_build { &[] } else { NODE_AND_TOOLS };
-        let tools = Tools::build(workspace, targets)?;
-        let mut rows = Vec::new();
-        let outcome = self.measure(&tools, &parts, &mut rows);
-        finish(&tools, "notices", rows)?;
-        outcome
-    }
-
-    fn parts(&self) -> Result<BTreeSet<char>> {
-        let chosen = if self.only.is_empty() { PARTS } else { &self.only };
-        if let Some(unknown) = chosen.iter().find(|part| !PARTS.contains(part)) {
-            bail!("--only: there is no part `{unknown}`; expected some of a,b,c,d,e,f,g");
-        }
-        Ok(chosen.iter().copied().collect())
-    }
-
-    /// Rows that were measured before a part failed are kept.
-    fn measure(&self, tools: &Tools, parts: &BTreeSet<char>, rows: &mut Vec<Row>) -> Result<()> {
-        let length = if self.quick { Length::Quick } else { Length::Full };
-        let has = |part: char| parts.contains(&part);
-        let (mut peer_cost, mut peer_rate) = (None, None);
-        if let Some(folder) = self.peer.as_deref().filter(|_| has('a') || has('c')) {
-            let peer = Peer::start(folder, &tools.out)?;
-            if has('a') {
-                say("(a) the peer's cost");
-                peer_cost = Some(peer.cost(length)?);
-            }
-            if has('c') {
-                say("(c) the peer's rate");
-                let (rate, tried) = peer.rate(length)?;
-                peer_rate = Some(rate);
-                rows.push(Peer::row(rate, tried));
-            }
-        }
-        let mut callees = Callees::start(tools)?;
-        let mut alone = Alone { tools, callees: &mut callees };
-        if has('g') {
-            say("(g) the bare loop");
-            rows.push(alone.bare()?);
-        }
-        if has('a') {
-            say("(a) the engine's cost");
-            rows.push(alone.cost(length, peer_cost)?);
-        }
-        if has('d') || has('e') {
-            say("(d) packets, (e) memory");
-            let wanted = Wanted { spacing: has('d'), memory: has('e') };
-            rows.extend(alone.concurrency(length, wanted)?);
-        }
-        if has('c') {
-            say("(c) the engine's rate");
-            rows.push(alone.rate(length, peer_rate)?);
-        }
-        let mut whole = Whole { tools, callees: &mut callees };
-        if has('b') {
-            say("(b) the cost from request to callback");
-            rows.push(whole.cost(length)?);
-        }
-        if has('c') {
-            say("(c) the rate from request to callback");
-            rows.push(whole.rate(length, &Database { name: "SQLite", url: None })?);
-            if length == Length::Full {
-                self.rate_on_postgres(&mut whole, rows)?;
-            }
-        }
-        if has('f') {
-            say("(f) requests accepted");
-            rows.push(whole.accepted(length)?);
-        }
-        Ok(())
-    }
-
-    /// On the database that was named, or on a server made for this, or not at all.
-    fn rate_on_postgres(&self, whole: &mut Whole<'_, '_>, rows: &mut Vec<Row>) -> Result<()> {
-        say("(c) the rate on PostgreSQL");
-        if let Some(url) = &self.postgres {
-            let database = Database { name: "PostgreSQL", url: Some(url) };
-            rows.push(whole.rate(Length::Full, &database)?);
-        } else if provision::find("initdb").is_some() {
-            let server = postgres::Server::start()?;
-            let url = server.url();
-            let database = Database { name: "PostgreSQL without fsync", url: Some(&url) };
-            rows.push(whole.rate(Length::Full, &database)?);
-        } else {
-            eprintln!("  not measured: no --postgres, and no server is installed");
-        }
-        Ok(())
     }
 }
 

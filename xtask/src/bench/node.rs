@@ -22,6 +22,7 @@ pub(super) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";
 pub(super) const TOKEN: &str = "0123456789abcdef0123456789abcdef";
 pub(super) const APPID: &str = "11111111111111111111111111111111";
 pub(super) const CONTENT: &str = "prompt.wav";
+const SETTINGS: &str = "yunling.yaml";
 /// How long a start may take.
 const START: Duration = Duration::from_secs(60);
 
@@ -64,20 +65,33 @@ impl Platform {
         for (kind, documents) in resources {
             tenant["accounts"][0][kind] = documents.clone();
         }
-        let folder = tools.out.join(format!("node-{}", std::process::id()));
-        // Left by a run that was killed, under a number that has come again.
-        let _ = std::fs::remove_dir_all(&folder);
-        std::fs::create_dir_all(&folder)?;
+        let folder = new_folder(tools, "node")?;
         let (http, sip) = (free_tcp(NODE)?, free_udp(NODE)?);
-        let config = folder.join("yunling.yaml");
         // JSON is YAML.
-        write(&config, &settings(http, sip, set_up).to_string())?;
+        write(&folder.join(SETTINGS), &settings(http, sip, set_up).to_string())?;
         write(&folder.join("tenant.yaml"), &tenant.to_string())?;
         std::fs::write(folder.join(CONTENT), tone_wav(set_up.prompt_s))?;
-        let arguments = ["serve".as_ref(), "--config".as_ref(), config.as_os_str()];
-        let mut process =
-            Program::start("yunling", &tools.yunling, arguments, &tools.out.join("node.log"))?;
-        wait_until_healthy(http, &mut process, &tools.out)?;
+        let process = serve(tools, &folder, http, "node")?;
+        Ok(Self { process, http, sip, folder })
+    }
+
+    /// Starts another node on this one's PostgreSQL database. `index` counts from 1.
+    fn join(&self, tools: &Tools, index: u8) -> Result<Self> {
+        let name = format!("node{index}");
+        let folder = new_folder(tools, &name)?;
+        let ip = IpAddr::V4(Ipv4Addr::new(127, 0, 77, 10 + index));
+        let (http, sip) = (free_tcp(ip)?, free_udp(ip)?);
+        let mut settings: serde_json::Value =
+            serde_json::from_slice(&std::fs::read(self.folder.join(SETTINGS))?)?;
+        settings["node"] = format!("10{index:03}").into();
+        settings["http"]["listen"] = http.to_string().into();
+        settings["sip"]["listen"] = json!([format!("udp:{sip}")]);
+        settings["rtp"]["address"] = ip.to_string().into();
+        settings["resources"] = json!([]);
+        write(&folder.join(SETTINGS), &settings.to_string())?;
+        std::fs::create_dir(folder.join("data"))?;
+        std::fs::copy(self.folder.join("data/secret.key"), folder.join("data/secret.key"))?;
+        let process = serve(tools, &folder, http, &name)?;
         Ok(Self { process, http, sip, folder })
     }
 
@@ -98,6 +112,8 @@ impl Drop for Platform {
 /// A node that runs, and its customer.
 pub(super) struct Node {
     platform: Platform,
+    /// The other nodes of its cluster.
+    others: Vec<Platform>,
     pub(super) customer: Program,
     /// The arguments by which a program of the bench finds and enters it.
     pub(super) access: Vec<String>,
@@ -106,8 +122,15 @@ pub(super) struct Node {
 impl Node {
     /// Starts both.
     pub(super) fn start(tools: &Tools, set_up: &SetUp<'_>) -> Result<Self> {
+        Self::start_cluster(tools, set_up, 1)
+    }
+
+    /// Starts `count` nodes, and a customer who sends requests to each in turn.
+    pub(super) fn start_cluster(tools: &Tools, set_up: &SetUp<'_>, count: u8) -> Result<Self> {
         let receiver = free_tcp(CUSTOMER)?;
         let platform = Platform::start(tools, set_up, receiver)?;
+        let others: Vec<_> =
+            (1..count).map(|index| platform.join(tools, index)).collect::<Result<_>>()?;
         let mut access = Vec::new();
         for (name, value) in [
             ("--api", platform.http.to_string()),
@@ -120,16 +143,51 @@ impl Node {
         }
         let mut arguments = vec!["customer".to_owned()];
         arguments.extend(access.iter().cloned());
+        for other in &others {
+            arguments.extend(["--api".to_owned(), other.http.to_string()]);
+        }
         arguments.extend(["--receive".to_owned(), receiver.to_string()]);
         let log = tools.out.join("customer.log");
         let customer = Program::ready("the customer", &tools.bench, arguments, &log)?;
-        Ok(Self { platform, customer, access })
+        Ok(Self { platform, others, customer, access })
+    }
+
+    /// Starts another node, which gets no requests. `index` counts from 1.
+    pub(super) fn join(&self, tools: &Tools, index: u8) -> Result<Platform> {
+        self.platform.join(tools, index)
+    }
+
+    /// Sends SIGKILL to the first node.
+    pub(super) fn kill_first(&mut self) {
+        self.platform.process.kill();
+    }
+
+    /// What each node has used so far.
+    pub(super) fn usages(&self) -> Result<Vec<Usage>> {
+        std::iter::once(&self.platform).chain(&self.others).map(Platform::usage).collect()
     }
 
     /// What the node has used so far.
     pub(super) fn usage(&self) -> Result<Usage> {
         self.platform.usage()
     }
+}
+
+fn new_folder(tools: &Tools, name: &str) -> Result<PathBuf> {
+    let folder = tools.out.join(format!("{name}-{}", std::process::id()));
+    // Left by a run that was killed, under a number that has come again.
+    let _ = std::fs::remove_dir_all(&folder);
+    std::fs::create_dir_all(&folder)?;
+    Ok(folder)
+}
+
+/// Starts the node that `folder` configures, and waits until it is healthy.
+fn serve(tools: &Tools, folder: &Path, http: SocketAddr, name: &str) -> Result<Program> {
+    let (config, log) = (folder.join(SETTINGS), tools.out.join(format!("{name}.log")));
+    let arguments = ["serve".as_ref(), "--config".as_ref(), config.as_os_str()];
+    let mut process = Program::start("yunling", &tools.yunling, arguments, &log)?;
+    wait_until_healthy(http, &mut process, &log)?;
+    Ok(process)
 }
 
 fn settings(http: SocketAddr, sip: SocketAddr, set_up: &SetUp<'_>) -> serde_json::Value {
@@ -154,6 +212,7 @@ fn settings(http: SocketAddr, sip: SocketAddr, set_up: &SetUp<'_>) -> serde_json
             "queue_max_len": 10_000_000,
             "queue_max_wait": { "notices_s": 3_600 },
         },
+        // The engine alone and the peer play only the prompt.
         "speech": { "lead_in_ms": 0, "lead_out_ms": 0 },
         "resources": ["./tenant.yaml"],
         "log": { "filter": "warn" },
@@ -223,11 +282,11 @@ pub(super) fn free_tcp(ip: IpAddr) -> Result<SocketAddr> {
     Ok(listener.local_addr()?)
 }
 
-fn wait_until_healthy(http: SocketAddr, process: &mut Program, out: &Path) -> Result<()> {
+fn wait_until_healthy(http: SocketAddr, process: &mut Program, log: &Path) -> Result<()> {
     let deadline = Instant::now() + START;
     while Instant::now() < deadline {
         if !process.runs() {
-            bail!("yunling did not start; what it said is in {}", out.join("node.log").display());
+            bail!("yunling did not start; what it said is in {}", log.display());
         }
         if is_healthy(http).unwrap_or(false) {
             return Ok(());

@@ -8,9 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result, bail};
 use serde_json::Value;
 
-use super::Length;
-use super::alone::{CLEAN, Load, climb};
-use super::table::Row;
+use super::alone::{Alone, Load};
 use crate::workspace::run;
 
 /// The peer, running. Stopped when dropped.
@@ -49,30 +47,22 @@ impl Peer {
         Ok(Self { folder, pid })
     }
 
-    /// Its CPU seconds per 1,000 notices, for [`super::alone::Alone::cost`].
-    pub(super) fn cost(&self, length: Length) -> Result<f64> {
-        let seen = self.notices("cost", Load::steady(300.0, 8.0, length.of(1_000, 450)))?;
-        eprintln!("  the peer: {seen}");
-        seen["cpu_s_per_1000_calls"].as_f64().context("the peer's report names no CPU")
+    /// Its CPU seconds per 1,000 notices.
+    pub(super) fn cost(&self, load: Load) -> Result<(f64, Value)> {
+        let seen = self.notices("cost", load)?;
+        let cost = seen["cpu_s_per_1000_calls"].as_f64().context("the peer's report names no CPU")?;
+        Ok((cost, seen))
     }
 
-    /// Its highest clean rate.
-    pub(super) fn rate(&self, length: Length) -> Result<(f64, Value)> {
-        let steps = length.of(&[150.0, 200.0, 250.0, 300.0, 350.0][..], &[150.0]);
-        climb(steps, |per_s| {
-            let calls = (per_s * length.of(6.0, 4.0)) as u32;
-            let seen = self.notices("rate", Load { calls, per_s, prompt_s: 1.0 })?;
-            let clean = seen["uas_ok"] == calls
-                && seen["retrans"] == 0
-                && seen["rtp"]["lost_by_seq"] == 0
-                && seen["rtp"]["pct_20+-2ms"].as_f64().unwrap_or(0.0) >= 100.0 * CLEAN;
-            Ok((clean, seen))
-        })
-    }
-
-    /// Its own row, with all that was seen.
-    pub(super) fn row(rate: f64, tried: Value) -> Row {
-        Row::new('c', "the peer, 1 s prompt: clean notices per second", rate, tried)
+    /// Whether a load is clean, by the same rules as ours.
+    pub(super) fn attempt(&self, load: Load, alone: &mut Alone<'_, '_>) -> Result<(bool, Value)> {
+        let mut seen = self.notices("rate", load)?;
+        let on_time = seen["rtp"]["pct_20+-2ms"].as_f64().unwrap_or(0.0) / 100.0;
+        let is_clean = seen["uas_ok"] == load.calls
+            && seen["retrans"] == 0
+            && seen["rtp"]["lost_by_seq"] == 0
+            && alone.is_on_time(on_time, load, &mut seen)?;
+        Ok((is_clean, seen))
     }
 
     /// What conversations cost it, and how long a packet takes through it twice.

@@ -1,0 +1,121 @@
+//! Finds the highest clean rate, stepping up from the first rate or, if that fails, down.
+
+use anyhow::Result;
+use serde_json::{Value, json};
+
+/// Each step down is this share of the rate before it.
+const DOWN: f64 = 2.0 / 3.0;
+/// Enough to reach 4% of the first rate.
+const STEPS_DOWN: usize = 8;
+
+/// One search. The caller runs its attempts, so that several searches can take turns.
+pub(super) struct Search {
+    name: String,
+    /// The rates left to try, the next one last.
+    rates: Vec<f64>,
+    is_descending: bool,
+    is_retry: bool,
+    highest: f64,
+    attempts: Vec<Value>,
+}
+
+impl Search {
+    /// `steps` are rates per second, in ascending order.
+    pub(super) fn new(name: &str, steps: &[f64]) -> Self {
+        Self {
+            name: name.to_owned(),
+            rates: steps.iter().rev().copied().collect(),
+            is_descending: false,
+            is_retry: false,
+            highest: 0.0,
+            attempts: Vec::new(),
+        }
+    }
+
+    pub(super) fn is_over(&self) -> bool {
+        self.rates.is_empty()
+    }
+
+    /// Makes the next attempt, if there is one. A rate fails if it is not clean twice in a row.
+    pub(super) fn step(&mut self, attempt: impl FnOnce(f64) -> Result<(bool, Value)>) -> Result<()> {
+        let Some(&per_s) = self.rates.last() else { return Ok(()) };
+        let (is_clean, seen) = attempt(per_s)?;
+        eprintln!("  {}, {per_s}/s: {}", self.name, if is_clean { "clean" } else { "not clean" });
+        self.attempts.push(json!({ "per_s": per_s, "clean": is_clean, "seen": seen }));
+        self.is_retry = !is_clean && !self.is_retry;
+        if self.is_retry {
+            return Ok(());
+        }
+        self.rates.pop();
+        if is_clean {
+            self.highest = per_s;
+            if self.is_descending {
+                self.rates.clear();
+            }
+        } else if self.highest > 0.0 {
+            self.rates.clear();
+        } else if !self.is_descending {
+            self.is_descending = true;
+            let lower = std::iter::successors(Some(per_s), |rate| Some((rate * DOWN).floor()));
+            self.rates = lower.skip(1).take(STEPS_DOWN).filter(|rate| *rate > 0.0).collect();
+            self.rates.reverse();
+        }
+        Ok(())
+    }
+
+    /// The highest clean rate, or 0 if there is none, and every attempt.
+    pub(super) fn finish(self) -> (f64, Value) {
+        (self.highest, Value::Array(self.attempts))
+    }
+}
+
+/// Runs one search to its end.
+pub(super) fn climb(
+    name: &str,
+    steps: &[f64],
+    mut attempt: impl FnMut(f64) -> Result<(bool, Value)>,
+) -> Result<(f64, Value)> {
+    let mut search = Search::new(name, steps);
+    while !search.is_over() {
+        search.step(&mut attempt)?;
+    }
+    Ok(search.finish())
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "a panic with its line is what a test is for")]
+
+    use super::*;
+
+    #[test]
+    fn a_climb_ends_at_the_first_rate_that_fails_twice() {
+        let mut asked = Vec::new();
+        let (highest, _) = climb("test", &[1.0, 2.0, 3.0, 4.0], |per_s| {
+            asked.push(per_s);
+            let again = asked.iter().filter(|one| **one == per_s).count() == 2;
+            Ok((per_s < 2.0 || per_s == 2.0 && again, Value::Null))
+        })
+        .unwrap();
+        assert_eq!(highest, 2.0);
+        assert_eq!(asked, [1.0, 2.0, 2.0, 3.0, 3.0]);
+    }
+
+    #[test]
+    fn a_search_steps_down_if_its_first_rate_fails() {
+        let cases: [(f64, f64, &[f64]); 3] = [
+            (99.0, 20.0, &[9.0, 20.0]),
+            (5.0, 4.0, &[9.0, 9.0, 6.0, 6.0, 4.0]),
+            (0.0, 0.0, &[9.0, 9.0, 6.0, 6.0, 4.0, 4.0, 2.0, 2.0, 1.0, 1.0]),
+        ];
+        for (capacity, expected, rates) in cases {
+            let mut asked = Vec::new();
+            let (highest, _) = climb("test", &[9.0, 20.0], |per_s| {
+                asked.push(per_s);
+                Ok((per_s <= capacity, Value::Null))
+            })
+            .unwrap();
+            assert_eq!((highest, &asked[..]), (expected, rates), "capacity {capacity}");
+        }
+    }
+}
