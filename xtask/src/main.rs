@@ -1,11 +1,12 @@
-//! The developer's commands: `cargo xtask up`, `test`, `console`, `openapi`, `deps`, `bench`,
-//! `dist`.
+//! The developer's commands: `cargo xtask up`, `cluster`, `test`, `console`, `openapi`, `deps`,
+//! `bench`, `dist`.
 //!
 //! Every command that builds uses one profile and one target directory ([`workspace`]), so that
 //! what one of them compiled the next one finds. Its own dependencies are kept few: a fresh machine
 //! compiles this program before anything else happens.
 
 mod bench;
+mod cluster;
 mod console;
 mod console_api;
 mod deps;
@@ -43,6 +44,8 @@ struct Cli {
 enum Command {
     /// Provision what is missing, build, and start `yunling dev`; further options go to it
     Up(up::Up),
+    /// Install and start PostgreSQL, Kamailio, nginx and three nodes on this machine
+    Cluster(cluster::Cluster),
     /// Install what the tests need, run them, and print a summary
     Test(test::Test),
     /// Build the console and put it where the binary embeds it
@@ -77,6 +80,7 @@ fn run(command: Command) -> Result<()> {
     let workspace = workspace::Workspace::find()?;
     match command {
         Command::Up(up) => up.run(&workspace),
+        Command::Cluster(cluster) => cluster.run(&workspace),
         Command::Test(test) => test.run(&workspace),
         Command::Console => console::build(&workspace),
         Command::Phonekit => phonekit::build(&workspace),

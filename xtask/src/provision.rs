@@ -43,33 +43,60 @@ pub(crate) const BUILD: &[Tool] =
 
 const SIPP: Tool = Tool::new("sipp", &["sip-tester"], "plays the carrier in the SIP tests");
 
+const NGINX: Tool = Tool::new("nginx", &["nginx-light"], "runs the sample proxy configurations");
+
+pub(crate) const POSTGRES: Tool = Tool::new(
+    "initdb",
+    &["postgresql", "postgresql-client"],
+    "makes a temporary PostgreSQL server",
+);
+
+pub(crate) const PYTHON: Tool = Tool {
+    program: "python3",
+    answers: &["-c", "import ensurepip, venv"],
+    packages: &["python3", "python3-venv"],
+    why: "runs the scripts that are written in Python",
+};
+
+const KAMAILIO: Tool = Tool::new("kamailio", &["kamailio"], "is the SIP edge of a cluster");
+const OPENSSL: Tool = Tool::new("openssl", &["openssl"], "makes a certificate for nginx");
+
+/// For `cargo xtask cluster`.
+pub(crate) const CLUSTER: &[Tool] = &[PYTHON, POSTGRES, KAMAILIO, NGINX, OPENSSL];
+
+/// For the tests of `deploy/cluster`.
+pub(crate) const CLUSTER_TESTS: &[Tool] = &[
+    PYTHON,
+    POSTGRES,
+    KAMAILIO,
+    NGINX,
+    OPENSSL,
+    SIPP,
+    CHROMIUM,
+    NODE,
+    Tool::new("promtool", &["prometheus"], "checks the alert rules and the dashboard's queries"),
+    Tool::new("docker-compose", &["docker-compose"], "checks the compose file"),
+];
+
 /// For the tests.
 pub(crate) const TESTS: &[Tool] = &[
     SIPP,
     Tool::new("baresip", &["baresip-core"], "is a caller and an agent's SIP phone in the tests"),
     Tool::new("twinkle-console", &["twinkle-console"], "is a second SIP phone in the tests"),
-    Tool::new("nginx", &["nginx-light"], "runs the sample proxy configuration in the tests"),
+    NGINX,
     Tool::new("curl", &["curl"], "runs the commands that `yunling dev` prints"),
-    Tool::new(
-        "initdb",
-        &["postgresql", "postgresql-client"],
-        "makes the PostgreSQL server that the tests run on besides SQLite",
-    ),
+    POSTGRES,
 ];
 
 /// For PhoneKit, and suites that are written in TypeScript or for a browser.
 pub(crate) const NODE: Tool =
     Tool::new("npm", &["nodejs", "npm"], "builds PhoneKit and runs the JavaScript tests");
 
+const CHROMIUM: Tool =
+    Tool::new("chromium", &["chromium", "fonts-noto-cjk"], "is the browser of the tests");
+
 /// For the console's journeys.
-pub(crate) const BROWSER: &[Tool] = &[
-    Tool::new(
-        "chromium",
-        &["chromium", "fonts-noto-cjk"],
-        "is the browser in which the console is tested",
-    ),
-    NODE,
-];
+pub(crate) const BROWSER: &[Tool] = &[CHROMIUM, NODE];
 
 /// For the console where rustup has no standard library for wasm: Debian's compiler with its sources.
 pub(crate) const WASM: &[Tool] = &[Tool::new(
@@ -91,6 +118,10 @@ pub(crate) const DUMPS: &[Tool] = &[
 const POSTGRES_VERSIONS: &str = "/usr/lib/postgresql";
 /// Where Debian's package looks whether it is to make and start a server of its own.
 const POSTGRES_CLUSTERS: &str = "/etc/postgresql-common/createcluster.conf";
+
+/// Packages that start a service when they are installed, with its name.
+const SERVICES: &[(&str, &str)] =
+    &[("nginx-light", "nginx"), ("kamailio", "kamailio"), ("prometheus", "prometheus")];
 
 /// Sees to it that `tools` are there: installs what is missing with apt where this user may, else
 /// says what to install.
@@ -121,8 +152,8 @@ pub(crate) fn ensure(tools: &[Tool]) -> Result<()> {
     }
     run(apt().arg("update"))?;
     run(apt().args(["install", "--no-install-recommends"]).args(&packages))?;
-    if packages.contains(&"nginx-light") {
-        disable_nginx_service();
+    for (_, service) in SERVICES.iter().filter(|(package, _)| packages.contains(package)) {
+        disable_service(service);
     }
     for tool in missing {
         if !tool.is_there() {
@@ -157,10 +188,10 @@ fn no_server_of_the_package() {
     }
 }
 
-/// The package that was just installed starts a server on port 80, but the tests run their own.
+/// The package that was just installed starts a server, but the tests run their own.
 /// Without systemd there is no unit to disable, so a failure is ignored.
-fn disable_nginx_service() {
-    let _ = Command::new("systemctl").args(["disable", "--now", "nginx"]).output();
+fn disable_service(name: &str) {
+    let _ = Command::new("systemctl").args(["disable", "--now", name]).output();
 }
 
 /// A program on the PATH, in `/usr/sbin`, or among the newest PostgreSQL server's.

@@ -17,20 +17,13 @@
 
 use crate::dev_server::DevServer;
 use crate::packages;
-use crate::provision::{self, NODE, Tool};
+use crate::provision::{self, NODE, PYTHON, Tool};
 use crate::tally::Tally;
 use crate::watched;
 use crate::workspace::Workspace;
 use anyhow::{Context, Result};
 use std::process::Command;
 use std::time::Duration;
-
-const PYTHON: Tool = Tool {
-    program: "python3",
-    answers: &["-c", "import ensurepip, venv"],
-    packages: &["python3", "python3-venv"],
-    why: "runs the suites that are written in Python",
-};
 
 const JAVA: Tool = Tool {
     program: "javap",
@@ -134,6 +127,14 @@ pub(crate) const SCRIPTS: &[Script] = &[
             "phonekit/test/e2e/main.mjs",
         ]],
         tools: provision::BROWSER,
+        npm: &["phonekit"],
+        python: None,
+        postgres: false,
+    },
+    Script {
+        name: "cluster",
+        commands: &[&["python3", "-m", "checks", "platform/tests/cluster"]],
+        tools: provision::CLUSTER_TESTS,
         npm: &["phonekit"],
         python: None,
         postgres: false,

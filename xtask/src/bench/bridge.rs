@@ -91,7 +91,8 @@ impl Bridges {
     fn measure(&self, tools: &Tools, parts: &BTreeSet<char>, rows: &mut Vec<Row>) -> Result<()> {
         let length = if self.quick { Length::Quick } else { Length::Full };
         let has = |part: char| parts.contains(&part);
-        let peer = self.peer.as_deref().map(|folder| Peer::start(folder, &tools.out)).transpose()?;
+        let peer =
+            self.peer.as_deref().map(|folder| Peer::start(folder, &tools.out)).transpose()?;
         // Each of the peer's runs comes just before ours with the same load.
         let on_peer =
             |count, recorded| peer.as_ref().map(|peer| peer.bridged(count, recorded)).transpose();

@@ -136,12 +136,8 @@ impl<'a> Callees<'a> {
             "-nd".into(),
             "-nostdin".into(),
         ];
-        let mut sipp = Program::start(
-            "sipp",
-            &sipp,
-            arguments,
-            &folder.join(format!("{name}_sipp.log")),
-        )?;
+        let mut sipp =
+            Program::start("sipp", &sipp, arguments, &folder.join(format!("{name}_sipp.log")))?;
         bound(at, &mut sipp)?;
         Ok(Answering { sipp, statistics, at })
     }

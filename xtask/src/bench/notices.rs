@@ -144,7 +144,8 @@ impl Notices {
             engine.step(|per_s| Alone { tools, callees }.attempt(self.burst(per_s)))?;
             whole.step(|per_s| Whole { tools, callees }.attempt(&mut node, self.burst(per_s)))?;
             if let Some(peer) = peer {
-                other.step(|per_s| peer.attempt(self.burst(per_s), &mut Alone { tools, callees }))?;
+                other
+                    .step(|per_s| peer.attempt(self.burst(per_s), &mut Alone { tools, callees }))?;
             }
         }
         let (engine, whole, other) = (engine.finish(), whole.finish(), other.finish());

@@ -50,7 +50,8 @@ impl Peer {
     /// Its CPU seconds per 1,000 notices.
     pub(super) fn cost(&self, load: Load) -> Result<(f64, Value)> {
         let seen = self.notices("cost", load)?;
-        let cost = seen["cpu_s_per_1000_calls"].as_f64().context("the peer's report names no CPU")?;
+        let cost =
+            seen["cpu_s_per_1000_calls"].as_f64().context("the peer's report names no CPU")?;
         Ok((cost, seen))
     }
 

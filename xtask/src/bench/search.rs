@@ -37,7 +37,10 @@ impl Search {
     }
 
     /// Makes the next attempt, if there is one. A rate fails if it is not clean twice in a row.
-    pub(super) fn step(&mut self, attempt: impl FnOnce(f64) -> Result<(bool, Value)>) -> Result<()> {
+    pub(super) fn step(
+        &mut self,
+        attempt: impl FnOnce(f64) -> Result<(bool, Value)>,
+    ) -> Result<()> {
         let Some(&per_s) = self.rates.last() else { return Ok(()) };
         let (is_clean, seen) = attempt(per_s)?;
         eprintln!("  {}, {per_s}/s: {}", self.name, if is_clean { "clean" } else { "not clean" });

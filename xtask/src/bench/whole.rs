@@ -81,7 +81,8 @@ impl Whole<'_, '_> {
         self.callees.tell("forget")?;
         let before = running.node.usage()?;
         running.attempts += 1;
-        let (requested, done) = ask(&mut running.node, load, &format!("138{:02}", running.attempts))?;
+        let (requested, done) =
+            ask(&mut running.node, load, &format!("138{:02}", running.attempts))?;
         let spent = running.node.usage()? - before;
         let heard = self.callees.heard()?;
         let total = running.answering.so_far()?.retransmissions;
