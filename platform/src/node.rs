@@ -114,16 +114,16 @@ impl Node {
             events: Arc::new(watchers.clone()),
         })
         .await
-        .context("the node cannot be assembled")?;
+        .context("cannot initialise the node")?;
         start_resources::apply(&app).await?;
         let cluster =
             Cluster::join(&app, now, roles.calls).await.context("cannot join the cluster")?;
         batches::submit::discard_unready(&app)
             .await
-            .context("the database does not let go of half a batch")?;
+            .context("cannot remove a partly imported batch")?;
         campaigns::reset_unfinished_lists(&app)
             .await
-            .context("the database does not let go of half a campaign's list")?;
+            .context("cannot remove a partly imported campaign list")?;
         if let Some(settings) = app.settings().recordings.objects() {
             app.keep_recordings_in(Arc::new(S3::new(settings)?));
         }
@@ -236,13 +236,13 @@ impl Node {
                         }
                     }
                     Err(error @ StoreError::NodeTaken { .. }) => {
-                        tracing::error!(%error, "this node has lost its number and stops");
+                        tracing::error!(%error, "this node lost its node number and is stopping");
                         lost.cancel();
                     }
-                    Err(error) => tracing::error!(%error, "the node number was not renewed"),
+                    Err(error) => tracing::error!(%error, "failed to renew the node number lease"),
                 }
                 if let Err(error) = mint.reserve_ahead(now).await {
-                    tracing::error!(%error, "no identifiers were reserved ahead");
+                    tracing::error!(%error, "failed to reserve identifiers");
                 }
             }
         });
@@ -251,7 +251,7 @@ impl Node {
             let mut tick = tokio::time::interval(CONFIG_LOOK);
             while stopping.run_until_cancelled(tick.tick()).await.is_some() {
                 if let Err(error) = app.reload_if_moved().await {
-                    tracing::warn!(%error, "the stored configuration could not be looked at");
+                    tracing::warn!(%error, "failed to check the stored configuration");
                 }
             }
         });
@@ -305,10 +305,10 @@ impl Node {
         if let Some(lease) = Arc::into_inner(self.lease)
             && let Err(error) = lease.release().await
         {
-            tracing::warn!(%error, "the node number was not given back; it runs out by itself");
+            tracing::warn!(%error, "failed to release the node number; its lease will expire");
         }
         if let Err(error) = self.app.store().clone().close().await {
-            tracing::warn!(%error, "the database was not closed in order");
+            tracing::warn!(%error, "failed to close the database");
         }
     }
 }

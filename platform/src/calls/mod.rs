@@ -162,7 +162,7 @@ impl Calls {
         let _ = (&mut self.feeding).await;
         self.running.close();
         if tokio::time::timeout(patience, self.running.wait()).await.is_err() {
-            tracing::warn!(calls = self.running.len(), "ending the calls that are still up");
+            tracing::warn!(calls = self.running.len(), "ending the remaining calls");
             self.closing.cancel();
             if tokio::time::timeout(LAST_WORDS, self.running.wait()).await.is_err() {
                 tracing::error!(calls = self.running.len(), "stopping with calls that did not end");
@@ -191,7 +191,7 @@ async fn recover(context: Arc<CallContext>, stock_taken: tokio::sync::oneshot::S
         match stock.await {
             Ok(interrupted) => break interrupted,
             Err(error) => {
-                tracing::error!(%error, "cannot look for interrupted calls; nothing is dialled until then");
+                tracing::error!(%error, "failed to scan for interrupted calls; dialling is paused until the scan succeeds");
                 tokio::time::sleep(STOCK_RETRY).await;
             }
         }

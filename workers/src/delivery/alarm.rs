@@ -100,5 +100,5 @@ async fn append(
 /// Tells the operator.
 pub(crate) fn tell(account: &AccountId, receiver: i64, why: &'static str, error: &str) {
     metrics::counter!("yunling_endpoints_disabled_total", "why" => why).increment(1);
-    tracing::warn!(%account, endpoint = receiver, why, error, "an endpoint was disabled");
+    tracing::warn!(%account, endpoint = receiver, why, error, "disabled a callback endpoint");
 }

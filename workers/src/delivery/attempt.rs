@@ -116,7 +116,7 @@ async fn extra_tried(app: &App, delivery: &Delivery) -> bool {
     match platform_side::first_of_round(app.store().reader(), id, delivery.tries).await {
         Ok(first) => first.as_ref().is_some_and(sender::had_no_connection),
         Err(error) => {
-            tracing::warn!(delivery = id, %error, "the attempts of this round were not read");
+            tracing::warn!(delivery = id, %error, "failed to read this round's callback attempts");
             false
         }
     }
@@ -128,10 +128,10 @@ async fn hold_back_address(app: &App, delivery: &Delivery) {
         Waiting { endpoint_id: delivery.endpoint_id, url: Some(delivery.caused.url.clone()) };
     match hold_back::run(app, &what).await {
         Ok(held_back) => {
-            tracing::info!(endpoint = what.endpoint_id, held_back, "callbacks were held back");
+            tracing::info!(endpoint = what.endpoint_id, held_back, "postponed callbacks");
         }
         Err(error) => {
-            tracing::warn!(endpoint = what.endpoint_id, %error, "not all callbacks were held back; the rest is tried");
+            tracing::warn!(endpoint = what.endpoint_id, %error, "failed to postpone some callbacks; attempting the rest");
         }
     }
 }
@@ -158,7 +158,7 @@ fn tell(record: &Record, not_written: Option<&StoreError>) {
     let id = &delivery.caused.id;
     match (not_written, record.next) {
         (Some(unwritten), _) => {
-            tracing::error!(delivery = id, error = %unwritten, "an attempt was not written; it is repeated");
+            tracing::error!(delivery = id, error = %unwritten, "failed to store a callback attempt; it will be repeated");
         }
         (None, Next::Delivered) => {
             tracing::debug!(
@@ -174,7 +174,7 @@ fn tell(record: &Record, not_written: Option<&StoreError>) {
                 tries = delivery.tries + 1,
                 wait_ms,
                 error,
-                "to be retried"
+                "callback will be retried"
             );
         }
         (None, Next::GiveUp) => {
@@ -182,7 +182,7 @@ fn tell(record: &Record, not_written: Option<&StoreError>) {
                 delivery = id,
                 tries = delivery.tries + 1,
                 error,
-                "given up; it can be re-sent"
+                "callback failed permanently; it can be resent"
             );
         }
         (None, Next::Postpone(wait_ms)) => {
@@ -192,7 +192,7 @@ fn tell(record: &Record, not_written: Option<&StoreError>) {
                 application = %delivery.caused.application,
                 wait_ms,
                 error,
-                "a callback cannot be signed; it waits"
+                "failed to sign a callback; postponing it"
             );
         }
         (None, Next::Disable) => {

@@ -121,7 +121,7 @@ impl Deliverer {
                 () = tokio::time::sleep_until(wake_at) => {}
             }
             if let Err(error) = self.look().await {
-                tracing::warn!(%error, "the outbox could not be looked at; again in {LOOK_AGAIN_MS} ms");
+                tracing::warn!(%error, "failed to read the outbox; retrying in {LOOK_AGAIN_MS} ms");
                 self.sweep_at = Instant::now() + millis(LOOK_AGAIN_MS);
             }
         }
@@ -274,7 +274,7 @@ impl Deliverer {
             Box::pin(async move { platform_side::give_back(tx, &unsent).await })
         });
         if let Err(error) = given.await {
-            tracing::warn!(%error, "unsent callbacks wait until their claims run out");
+            tracing::warn!(%error, "unsent callbacks wait until their claims expire");
         }
     }
 
@@ -315,7 +315,7 @@ impl Deliverer {
                 self.lanes.leave(&id, None);
                 metrics::counter!("yunling_delivery_attempts_total", "outcome" => "panicked")
                     .increment(1);
-                tracing::error!(delivery = id, %error, "an attempt panicked; its claim runs out");
+                tracing::error!(delivery = id, %error, "a callback attempt panicked; its claim will expire");
             }
         }
     }
@@ -337,7 +337,7 @@ impl Deliverer {
         if !self.running.is_empty() {
             tracing::warn!(
                 dropped = self.running.len(),
-                "attempts in flight were dropped; they are repeated"
+                "dropped callback attempts in flight; they will be retried"
             );
         }
         self.running.shutdown().await;

@@ -110,7 +110,7 @@ impl Deliveries {
     pub async fn stop(self) {
         self.stopping.cancel();
         if let Err(error) = self.task.await {
-            tracing::error!(%error, "the delivery of callbacks did not end in order");
+            tracing::error!(%error, "callback delivery did not stop cleanly");
         }
     }
 }

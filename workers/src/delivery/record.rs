@@ -46,7 +46,7 @@ pub(crate) async fn write(app: &App, record: &Record) -> Result<Option<Micros>, 
     loop {
         match (write_once(app, record).await, patience.next()) {
             (Err(error), Some(wait)) if error.is_transient() => {
-                tracing::warn!(%error, "attempts at callbacks were not written yet");
+                tracing::warn!(%error, "some callback attempts were not stored yet");
                 tokio::time::sleep(*wait).await;
             }
             (written, _) => return written.map(|()| due_again(record)),

@@ -31,7 +31,7 @@ pub async fn preview_list(app: &App, file: ListFile) -> Result<(Preview, String)
         Ok((Preview::of_roster(roster, |_: &Entry| Vec::new()), to))
     });
     reading.await.unwrap_or_else(|error| {
-        tracing::error!(%error, "reading a batch's list failed");
+        tracing::error!(%error, "failed to read a batch's list");
         Err(AppError::new(INTERNAL))
     })
 }

@@ -28,7 +28,7 @@ pub(crate) async fn watch(context: &CallContext) {
                 }
             }
             Err(error) => {
-                tracing::warn!(%error, "conversations that were cancelled elsewhere cannot be looked for");
+                tracing::warn!(%error, "failed to check for conversations cancelled on other nodes");
             }
         }
     }

@@ -91,11 +91,7 @@ pub(crate) async fn inherit(
     for attempt in &left {
         doubtful.remove(&attempt.id);
     }
-    tracing::warn!(
-        node = from.node,
-        rows = left.len(),
-        "the calls of a node that is gone are taken over"
-    );
+    tracing::warn!(node = from.node, rows = left.len(), "taking over the calls of a dead node");
     context.app.poke().dispatcher();
     // Before the CDRs, which link to the recordings.
     if !left.is_empty()
@@ -242,7 +238,7 @@ async fn reap(context: &CallContext, legs: &[Attempt]) -> Vec<(CallId, Option<Re
             let event = route.next().await;
             if let EventKind::Reaped { outcome } = event.kind {
                 awaited -= 1;
-                tracing::info!(leg = %event.leg, ?outcome, "an interrupted call was ended");
+                tracing::info!(leg = %event.leg, ?outcome, "ended an interrupted call");
                 let leg = told.iter_mut().find(|(call, _)| call.as_str() == event.leg.as_str());
                 if let Some((_, reaped)) = leg {
                     *reaped = Some(self::reaped(outcome));
@@ -251,7 +247,7 @@ async fn reap(context: &CallContext, legs: &[Attempt]) -> Vec<(CallId, Option<Re
         }
     };
     if tokio::time::timeout(REAP_WITHIN, all_told).await.is_err() {
-        tracing::warn!("the engine did not say what became of an interrupted call");
+        tracing::warn!("the engine did not report the outcome of an interrupted call");
         let asked = legs.iter().map(|attempt| attempt.ended_at.is_none());
         let silent =
             told.iter_mut().zip(asked).filter(|((_, reaped), asked)| *asked && reaped.is_none());
@@ -270,14 +266,14 @@ fn send_reap(context: &CallContext, attempt: &Attempt, owner: Owner) -> Result<(
     let Some(orphan) = orphan(context, attempt) else {
         tracing::warn!(
             trunk = attempt.trunk,
-            "an interrupted leg has no trunk or dialog to end it by"
+            "cannot end an interrupted leg: it has no trunk or dialog"
         );
         return Err(unreachable("its trunk is no longer configured".to_owned()));
     };
     let leg = LegId::new(attempt.queued.call_id.as_str());
     let command = Command::Reap { leg, owner, orphan: Box::new(orphan) };
     context.engine.send(command).map_err(|error| {
-        tracing::warn!(%error, "an interrupted call was not ended at the carrier");
+        tracing::warn!(%error, "failed to end an interrupted call at the carrier");
         unreachable(error.to_string())
     })
 }

@@ -155,7 +155,7 @@ impl Dispatcher {
             let sleep = match self.round().await {
                 Ok(sleep) => sleep,
                 Err(error) => {
-                    tracing::warn!(%error, "the dispatcher could not claim rows");
+                    tracing::warn!(%error, "the dispatcher failed to claim attempts");
                     AFTER_FAILURE
                 }
             };
@@ -357,7 +357,7 @@ impl Dispatcher {
                 Verdict::Wait(limit) => {
                     if row.waited_for.as_ref().is_none_or(|before| before.limit() != limit.limit())
                     {
-                        tracing::debug!(conversation = %row.attempt.queued.conversation_id, limit = limit.limit(), "waits for a line");
+                        tracing::debug!(conversation = %row.attempt.queued.conversation_id, limit = limit.limit(), "waiting for a line");
                         row.log.emit(
                             now,
                             None,
@@ -370,12 +370,12 @@ impl Dispatcher {
                     self.waiting.put(row);
                 }
                 Verdict::Defer { rule, until } => {
-                    tracing::debug!(conversation = %row.attempt.queued.conversation_id, rule = rule.name(), "deferred by the gate");
+                    tracing::debug!(conversation = %row.attempt.queued.conversation_id, rule = rule.name(), "deferred by the outbound policy");
                     row.until = Some(until);
                     self.waiting.put(row);
                 }
                 Verdict::Refuse { code, rule } => {
-                    tracing::info!(conversation = %row.attempt.queued.conversation_id, code = code.name, rule, "refused by the gate when it was due");
+                    tracing::info!(conversation = %row.attempt.queued.conversation_id, code = code.name, rule, "rejected by the outbound policy when due");
                     self.drop_row(row.attempt, row.log, rule, code.fault);
                 }
             }
@@ -457,7 +457,7 @@ impl Dispatcher {
             Verdict::Refuse { code, rule } => (rule.to_owned(), code.fault),
             Verdict::Defer { rule, .. } => (rule.name().to_owned(), Fault::Client),
         };
-        tracing::info!(conversation = %attempt.queued.conversation_id, rule, "a click was refused when it was due");
+        tracing::info!(conversation = %attempt.queued.conversation_id, rule, "a click-to-call was rejected when due");
         self.drop_row(attempt, log, &rule, fault);
     }
 
@@ -497,7 +497,7 @@ impl Dispatcher {
         match renewed {
             Ok(_) => self.renewed_at = now,
             Err(error) => {
-                tracing::warn!(%error, "the leases of running calls were not renewed");
+                tracing::warn!(%error, "failed to renew the leases of active calls");
             }
         }
     }
@@ -517,7 +517,7 @@ impl Dispatcher {
             })
             .await;
         if let Err(error) = released {
-            tracing::warn!(%error, "claimed rows were not given back");
+            tracing::warn!(%error, "failed to release claimed attempts");
         }
     }
 }

@@ -52,7 +52,7 @@ pub(crate) async fn requeue(context: &CallContext, attempt: Attempt) {
             }
             Err(error) => {
                 in_doubt = true;
-                tracing::warn!(%error, "a row that was not dialled could not be put back");
+                tracing::warn!(%error, "failed to requeue an attempt that was not dialled");
             }
         }
         tokio::select! {

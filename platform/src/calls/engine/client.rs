@@ -30,7 +30,7 @@ impl EngineClient {
         loop {
             let Err(error) = self.engine.send(command.clone()) else { return true };
             if Instant::now() >= patient_until {
-                tracing::error!(%error, leg = %command.leg(), "the call engine takes no commands");
+                tracing::error!(%error, leg = %command.leg(), "the call engine is not accepting commands");
                 return false;
             }
             tokio::time::sleep(RETRY).await;

@@ -97,7 +97,7 @@ impl Task<'_> {
             Verdict::Refuse { code, rule } => (rule.to_owned(), code.fault),
             Verdict::Defer { rule, .. } => (rule.name().to_owned(), Fault::Client),
         };
-        tracing::info!(%party, rule, "a leg was refused by the gate or a limit");
+        tracing::info!(%party, rule, "a leg was rejected by the outbound policy or a limit");
         (leg.row.rule, leg.refused) = (Some(rule.clone()), Some(fault));
         self.live.log.refused(at, party, rule.clone());
         Channel::Failed(EndKind::Refused, rule)
@@ -148,7 +148,7 @@ impl Task<'_> {
                 Channel::RetryIn(ms_until(full.until, at).map_or(POLL_MS, |ms| ms.min(POLL_MS)))
             }
             Err(full) => {
-                tracing::info!(trunk = %trunk.name, limit = full.limit(), "the next trunk has no line free");
+                tracing::info!(trunk = %trunk.name, limit = full.limit(), "the next trunk has no free line");
                 unreachable("no line is free on this trunk")
             }
         }

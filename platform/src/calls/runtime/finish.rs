@@ -158,15 +158,15 @@ pub(super) async fn write(context: &CallContext, mut facts: ConversationFacts, l
     for tries in 0.. {
         match Box::pin(conversations::finish(&context.app, &facts, &events)).await {
             Ok(true) => return,
-            Ok(false) => return tracing::warn!("a call had been recorded as ended before"),
+            Ok(false) => return tracing::warn!("the call was already recorded as ended"),
             Err(error) => {
-                tracing::warn!(%error, tries, "a call's record was not written; retrying")
+                tracing::warn!(%error, tries, "failed to store a call record; retrying")
             }
         }
         let pause = Duration::from_millis(RETRY_MS[tries.min(RETRY_MS.len() - 1)]);
         if context.closing.run_until_cancelled(tokio::time::sleep(pause)).await.is_none() {
             return tracing::error!(
-                "stopping without a call's record: the next start closes it from its row"
+                "stopping before a call record was stored; the next start closes the call"
             );
         }
     }

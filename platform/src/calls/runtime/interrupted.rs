@@ -113,7 +113,7 @@ impl Known {
             match Self::read_once(&context.app, row).await {
                 Ok(known) => return Some(known),
                 Err(error) => {
-                    tracing::warn!(%error, "a lost conversation cannot be read yet");
+                    tracing::warn!(%error, "failed to read an interrupted conversation; retrying");
                     let pause = tokio::time::sleep(PAUSE);
                     context.closing.run_until_cancelled(pause).await?;
                 }
@@ -161,7 +161,7 @@ fn lasting<T>(read: Result<T, StoreError>) -> Result<Option<T>, StoreError> {
         Ok(value) => Ok(Some(value)),
         Err(error) if error.is_transient() => Err(error),
         Err(error) => {
-            tracing::error!(%error, "a part of a lost conversation cannot be read");
+            tracing::error!(%error, "failed to read part of an interrupted conversation");
             Ok(None)
         }
     }
@@ -274,6 +274,8 @@ async fn emit(context: &CallContext, listener: &Listener, told: &LegStatus, seq:
     match conversations::queue_status(&context.app, listener, told).await {
         Ok(true) => *seq += 1,
         Ok(false) => {}
-        Err(error) => tracing::error!(%error, "a status of a lost conversation was not told"),
+        Err(error) => {
+            tracing::error!(%error, "failed to send a status callback of an interrupted conversation")
+        }
     }
 }

@@ -260,7 +260,7 @@ where
 fn report(written: Result<Result<(), StoreError>, tokio::task::JoinError>) {
     match written {
         Ok(Ok(())) => {}
-        Ok(Err(error)) => tracing::warn!(%error, "a fact of a running call was not stored"),
-        Err(error) => tracing::error!(%error, "writing a fact of a running call failed"),
+        Ok(Err(error)) => tracing::warn!(%error, "failed to store call progress"),
+        Err(error) => tracing::error!(%error, "the task that stores call progress failed"),
     }
 }

@@ -89,7 +89,7 @@ async fn give_up(app: App, account: AccountId, beginning: Beginning) {
     let failure = Some(TOO_LATE.to_owned());
     let end = End { duration_ms: 0, octets: 0, lost_ms: 0, failure };
     if let Err(error) = recordings::publish(&app, &account, &place.recording, end).await {
-        tracing::error!(%error, "a recording that never began is still noted");
+        tracing::error!(%error, "failed to remove the entry of a recording that never started");
     }
 }
 
@@ -125,7 +125,7 @@ impl Task<'_> {
                 self.emit(at, None, EventBody::RecordingStarted { recording });
             }
             Err(why) => {
-                tracing::error!(why, "a conversation is not recorded");
+                tracing::error!(why, "failed to record a conversation");
                 self.emit(at, None, EventBody::NotRecorded { why });
             }
         }
@@ -207,7 +207,7 @@ impl Task<'_> {
             match recordings::publish(&app, &account, &published, end).await {
                 Ok(facts) => facts,
                 Err(error) => {
-                    tracing::error!(recording = %published, %error, "a recording cannot be had yet");
+                    tracing::error!(recording = %published, %error, "a recording is not available yet");
                     Some(RecordingFacts { id: published, url: None, duration_s: None })
                 }
             }
@@ -264,7 +264,7 @@ pub(super) async fn publish_late(app: App, account: AccountId, id: RecordingId, 
         };
         let end = End { duration_ms, octets, lost_ms, failure };
         if let Err(error) = recordings::publish(&app, &account, &id, end).await {
-            tracing::error!(recording = %id, %error, "a recording cannot be had yet");
+            tracing::error!(recording = %id, %error, "a recording is not available yet");
         }
         return;
     }

@@ -59,9 +59,7 @@ impl StatusOutbox {
         if let Some(queue) = &self.queue
             && queue.try_send(Box::new(status)).is_err()
         {
-            tracing::error!(
-                "a status callback was dropped: its queue is full or its writer is gone"
-            );
+            tracing::error!("dropped a status callback: its queue is full or its writer stopped");
         }
     }
 
@@ -87,13 +85,13 @@ async fn write(
             match Box::pin(conversations::queue_status(&app, &listener, &status)).await {
                 Ok(_) => break,
                 Err(error) if error.is_transient() => {
-                    tracing::warn!(%error, "a status callback was not stored yet");
+                    tracing::warn!(%error, "failed to store a status callback; retrying");
                     if closing.run_until_cancelled(tokio::time::sleep(RETRY)).await.is_none() {
                         return;
                     }
                 }
                 Err(error) => {
-                    tracing::error!(%error, "a status callback was not stored");
+                    tracing::error!(%error, "failed to store a status callback");
                     break;
                 }
             }

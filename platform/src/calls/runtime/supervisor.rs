@@ -67,10 +67,7 @@ pub(crate) async fn supervise(
                 Box::pin(finish::undialled(&context, row.clone(), &live.log, why)).await;
             }
             Err(panic) => {
-                tracing::error!(
-                    panic = describe(&*panic),
-                    "a conversation's task panicked: platform fault"
-                );
+                tracing::error!(panic = describe(&*panic), "a conversation task panicked");
                 metrics::counter!("yunling_conversation_panics_total").increment(1);
                 late = Box::pin(end_legs(&context, &row, &live, &mut route)).await;
                 Box::pin(interrupted::panicked(&context, row.clone(), &live)).await;
@@ -146,7 +143,7 @@ pub(crate) async fn join_trace(context: &CallContext, attempt: &Attempt, span: &
     let key = attempt.queued.request_id.as_str();
     let parent = trace_contexts::platform_side::get(context.app.store().reader(), key).await;
     let parent = parent.unwrap_or_else(|error| {
-        tracing::warn!(%error, "a call's trace begins anew: its context was not read");
+        tracing::warn!(%error, "failed to read a call's trace context; starting a new trace");
         None
     });
     trace_context::adopt(span, parent.as_deref());
@@ -190,7 +187,7 @@ async fn end_legs(
                     let published =
                         recordings::publish(&context.app, account, &recording.id, end).await;
                     if let Err(error) = published {
-                        tracing::error!(%error, "a recording cannot be had yet");
+                        tracing::error!(%error, "a recording is not available yet");
                     }
                 }
                 _ => {}

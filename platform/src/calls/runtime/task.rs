@@ -245,7 +245,7 @@ impl<'a> Task<'a> {
         match &event.kind {
             EventKind::Ringing { .. } => leg.writer.ringing(at),
             EventKind::Answered { dialog, media } => {
-                tracing::debug!(leg = %leg.id, ?media, "media agreed");
+                tracing::debug!(leg = %leg.id, ?media, "media negotiated");
                 (leg.is_answered, leg.answered_at) = (true, Some(event.at));
                 leg.writer.answered(at, dialog, &self.engine, &leg.id);
             }

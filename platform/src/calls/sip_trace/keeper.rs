@@ -126,11 +126,11 @@ async fn store(app: &App, conversations: Vec<ConversationId>) {
                 break;
             }
             Err(error) if error.is_transient() && try_no < TRIES => {
-                tracing::warn!(%error, count, "SIP traces were not stored yet");
+                tracing::warn!(%error, count, "failed to store SIP traces; retrying");
                 tokio::time::sleep(RETRY).await;
             }
             Err(error) => {
-                tracing::warn!(%error, count, "SIP traces were not stored");
+                tracing::warn!(%error, count, "failed to store SIP traces");
                 dropped("database", count as u64);
                 break;
             }
@@ -147,7 +147,7 @@ fn pack(traces: &SipTraces, conversations: &[ConversationId]) -> Vec<NewSipTrace
         match NewSipTrace::pack(account, &trace) {
             Ok(packed) => packed,
             Err::<_, StoreError>(error) => {
-                tracing::error!(%error, %conversation, "a SIP trace cannot be packed");
+                tracing::error!(%error, %conversation, "failed to compress a SIP trace");
                 None
             }
         }

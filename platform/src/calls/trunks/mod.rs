@@ -31,7 +31,7 @@ impl TrunkMonitor {
 
     /// The engine has something to tell. Never blocks.
     pub(super) fn event(&self, event: &TrunkEvent) {
-        tracing::debug!(trunk = %event.trunk, kind = ?event.kind, "a trunk's state");
+        tracing::debug!(trunk = %event.trunk, kind = ?event.kind, "trunk state");
         self.learn(&event.trunk, map::trunk_fact(&event.kind), self.app.clock().now());
     }
 
@@ -130,7 +130,7 @@ impl TrunkMonitor {
             (TrunkState::Down, None) => tracing::error!(%trunk, "a trunk is down"),
             (TrunkState::Up, _) => tracing::info!(%trunk, "a trunk is up"),
             (TrunkState::Unknown, _) => {
-                tracing::info!(%trunk, "a trunk that was silent is tried again");
+                tracing::info!(%trunk, "retrying an unresponsive trunk");
             }
         }
         if standing.state != TrunkState::Down {

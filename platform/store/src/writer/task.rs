@@ -49,7 +49,7 @@ impl Tasks {
         self.queue.close();
         for handle in self.handles.drain(..) {
             if let Err(error) = handle.await {
-                tracing::error!(%error, "a writer task ended badly");
+                tracing::error!(%error, "a writer task failed");
             }
         }
     }
@@ -125,7 +125,7 @@ async fn rest(pause: &mut Duration) {
 /// is refused as long as the server is away.
 async fn settle(queue: &Queue, connector: &Connector, unsettled: Unsettled) {
     let (receipt, seen) = (unsettled.receipt.clone(), unsettled.error.clone());
-    tracing::warn!(error = %seen, "a commit was not answered; the server is asked what became of it");
+    tracing::warn!(error = %seen, "a commit got no response; checking its outcome");
     let (give_up_at, mut pause) = (Instant::now() + SETTLE_LIMIT, PAUSE);
     while Instant::now() < give_up_at {
         match fate(connector, &receipt).await {
@@ -137,7 +137,7 @@ async fn settle(queue: &Queue, connector: &Connector, unsettled: Unsettled) {
         }
         rest(&mut pause).await;
     }
-    tracing::error!("what became of a commit could not be found out");
+    tracing::error!("failed to determine the outcome of a commit");
     metrics::counter!("yunling_store_unsettled_commits_total").increment(1);
     let error = StoreError::unavailable(Unavailability::Unsettled, seen);
     unsettled.settle(&Err(error));
@@ -154,7 +154,7 @@ async fn fate(connector: &Connector, receipt: &Receipt) -> Result<Fate, StoreErr
 
 fn refuse_all(queue: &Queue, error: &StoreError) {
     let jobs = queue.drain();
-    tracing::error!(%error, operations = jobs.len(), "the database takes no transaction");
+    tracing::error!(%error, operations = jobs.len(), "failed to begin a transaction");
     metrics::counter!("yunling_store_refused_transactions_total").increment(1);
     for job in jobs {
         job.operation.refuse(error.clone());
@@ -164,7 +164,7 @@ fn refuse_all(queue: &Queue, error: &StoreError) {
 async fn discard(connection: DatabaseConnection) {
     match timeout(CLOSE_LIMIT, connection.close()).await {
         Ok(Ok(())) => {}
-        Ok(Err(error)) => tracing::warn!(%error, "closing a database connection"),
-        Err(_) => tracing::warn!("a database connection was dropped: it does not close"),
+        Ok(Err(error)) => tracing::warn!(%error, "failed to close a database connection"),
+        Err(_) => tracing::warn!("dropped a database connection that did not close"),
     }
 }
