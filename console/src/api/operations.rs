@@ -64,7 +64,7 @@ pub fn list_accounts() -> Request<AccountResources> {
 }
 
 /// Create an account
-pub fn create_account(body: &AccountDocument) -> Request<AccountWritten> {
+pub fn create_account(body: &NewAccount) -> Request<AccountWritten> {
     Request::new("POST", "/api/v1/accounts".to_owned()).json(body)
 }
 
@@ -154,7 +154,7 @@ pub fn list_applications() -> Request<ApplicationResources> {
 }
 
 /// Create an application
-pub fn create_application(body: &ApplicationDocument) -> Request<ApplicationWritten> {
+pub fn create_application(body: &NewApplication) -> Request<ApplicationWritten> {
     Request::new("POST", "/api/v1/applications".to_owned()).json(body)
 }
 
@@ -924,7 +924,7 @@ pub fn list_sub_accounts() -> Request<AccountResources> {
 }
 
 /// Create a sub-account
-pub fn create_sub_account(body: &AccountDocument) -> Request<AccountWritten> {
+pub fn create_sub_account(body: &NewAccount) -> Request<AccountWritten> {
     Request::new("POST", "/api/v1/sub-accounts".to_owned()).json(body)
 }
 

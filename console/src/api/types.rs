@@ -1004,7 +1004,7 @@ pub struct CallDetailRecord {
     /// The confirmation key that was pressed.
     #[serde(rename = "inputKey")]
     pub input_key: String,
-    /// Not included in callbacks or JSON Lines exports.
+    /// Absent from the callback that is sent when a call ends.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outcome: Option<CdrOutcome>,
     /// For a notification or verification code: `1` for a ring timeout, `2` for any other failure.
@@ -3550,6 +3550,33 @@ pub struct MonthlyUsage {
     pub zone: String,
 }
 
+/// The resource to create. The server generates its `sid`.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct NewAccount {
+    /// Retention of call records and conversation data, in days. Default: unlimited. Recordings have their own retention period.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cdr_keep_days: Option<i64>,
+    /// The account's limits. Default: no account-level limits.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub limits: Option<LimitsDocument>,
+    /// A display name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// The parent account, whose owners can also act in this sub-account.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub parent: Option<String>,
+    /// The account status. Default: active.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub status: Option<String>,
+    /// The initial AccountToken, stored hashed. Later changes to this field are ignored.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub token: Option<serde_json::Value>,
+    /// The time zone of the account's timestamps. Default: the node's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub zone: Option<String>,
+}
+
 /// The API key to create.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -3563,6 +3590,57 @@ pub struct NewApiKey {
     pub label: String,
     /// The key's scopes. At least one is required.
     pub scopes: Vec<Scope>,
+}
+
+/// The resource to create. The server generates its `sid`.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct NewApplication {
+    /// Receives agents' status and call events. Default: none are sent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub agent_url: Option<String>,
+    /// Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub answerime: Option<bool>,
+    /// The default CDR callback URL for click-to-call.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub cdr_url: Option<String>,
+    /// Allowed destination classes. Default: mobiles and landlines.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub destinations: Option<Vec<String>>,
+    /// The URL that routes calls to inbound numbers without a `to`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub inbound_url: Option<String>,
+    /// A display name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    /// The result callback URL for notifications and verification codes. Default: no callbacks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub notice_url: Option<String>,
+    /// Web origins allowed to dial with browser tokens. Default: none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub origins: Option<Vec<String>>,
+    /// Whether to record forwarded calls and agent calls outside queues. Default: true.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub record_agent_calls: Option<bool>,
+    /// Recording retention, in days. Default: the node's setting.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recording_keep_days: Option<i64>,
+    /// The lifetime of a recording link, in seconds. Default: the node's setting.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recording_link_s: Option<i64>,
+    /// The callback URL notified when a recording is ready. Default: no callbacks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub recording_url: Option<String>,
+    /// Whether errors use their own HTTP status. Default: false, so the status is always 200, as published.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub semantic_status: Option<bool>,
+    /// The default status callback URL for click-to-call.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub status_url: Option<String>,
+    /// The initial callback signing secret (Standard Webhooks), stored encrypted. Later changes to this field are ignored: rotate the secret instead, which keeps two active.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub webhook_secret: Option<serde_json::Value>,
 }
 
 /// Restrictions for a browser token. All fields are optional.

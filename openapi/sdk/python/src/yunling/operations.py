@@ -297,7 +297,7 @@ class Operations:
 
     def create_account(
         self,
-        body: t.AccountDocument,
+        body: t.NewAccount,
         *,
         idempotency_key: str | None = None,
     ) -> t.AccountWritten:
@@ -629,7 +629,7 @@ class Operations:
 
     def create_application(
         self,
-        body: t.ApplicationDocument,
+        body: t.NewApplication,
         *,
         idempotency_key: str | None = None,
     ) -> t.ApplicationWritten:
@@ -3332,7 +3332,7 @@ class Operations:
 
     def create_sub_account(
         self,
-        body: t.AccountDocument,
+        body: t.NewAccount,
         *,
         idempotency_key: str | None = None,
     ) -> t.AccountWritten:

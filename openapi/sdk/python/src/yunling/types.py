@@ -100,13 +100,13 @@ class AddCall(TypedDict):
     """As in click2call."""
     greetVoice: NotRequired[Union[str, float]]
     """The audio played to the caller before the third party is dialled."""
-    record: NotRequired[Union[Literal["0", "1", "2", "true", "false"], int, bool]]
+    record: NotRequired[Union[int, Literal["0", "1", "2", "true", "false"], bool]]
     """Whether to start recording, if the call is not already being recorded."""
-    ringbackMode: NotRequired[Union[Literal["0", "1"], int]]
+    ringbackMode: NotRequired[Union[int, Literal["0", "1"]]]
     """As in click2call."""
     ringbackVoice: NotRequired[Union[str, float]]
     """As in click2call."""
-    timeout: NotRequired[Union[str, int]]
+    timeout: NotRequired[Union[int, str]]
     """The third party's ring timeout in seconds, at most 600. Omit it or send 0 for 120."""
 
 
@@ -538,7 +538,7 @@ BatchNoticeRequest = TypedDict(
         # Addition: the status callback URL. Overrides the application's.
         "statusUrl": 'NotRequired[Union[str, float]]',
         # The play count, excluding replays that the listener requests.
-        "times": 'NotRequired[Union[Literal["1", "2", "3"], int]]',
+        "times": 'NotRequired[Union[int, Literal["1", "2", "3"]]]',
         # Up to 100,000 numbers, separated by commas (ASCII or full-width), `、`, semicolons or line
         # breaks. Each has the format of a single notification's `to`. Surrounding spaces and duplicates
         # are ignored. An invalid entry gets its own result callback.
@@ -734,7 +734,7 @@ class CallDetailRecord(TypedDict):
     inputKey: str
     """The confirmation key that was pressed."""
     outcome: NotRequired[CdrOutcome]
-    """Not included in callbacks or JSON Lines exports."""
+    """Absent from the callback that is sent when a call ends."""
     reason: str
     """For a notification or verification code: `1` for a ring timeout, `2` for any other failure."""
     recordingDuration: str
@@ -1442,19 +1442,19 @@ class Click2Call(TypedDict):
     """The audio played to both parties one minute before `maxDuration`, if that exceeds 60. Default: a
     spoken announcement.
     """
-    maskedCallee: NotRequired[Union[Literal["true", "false"], bool]]
+    maskedCallee: NotRequired[Union[bool, Literal["true", "false"]]]
     """Addition: masks called numbers as `138****0001` in callbacks, and for credentials without the
     `numbers:read` scope.
     """
-    maxDuration: NotRequired[Union[str, int]]
+    maxDuration: NotRequired[Union[int, str]]
     """Maximum talk time in seconds, from when the parties are connected. Omit it or send 0 for no
     limit.
     """
-    record: NotRequired[Union[Literal["0", "1", "2", "true", "false"], int, bool]]
+    record: NotRequired[Union[int, Literal["0", "1", "2", "true", "false"], bool]]
     """0 does not record. 1 records from when the callee rings. 2 or `true` records from when the
     callee answers.
     """
-    ringbackMode: NotRequired[Union[Literal["0", "1"], int]]
+    ringbackMode: NotRequired[Union[int, Literal["0", "1"]]]
     """0: the caller hears the callee's ringback and failure announcements; 1: the platform's."""
     ringbackVoice: NotRequired[Union[str, float]]
     """With `ringbackMode` 1, the audio played to the caller while the callee rings. Default: a
@@ -2417,6 +2417,24 @@ class MonthlyUsage(TypedDict):
     """The account's time zone, which defines the days."""
 
 
+class NewAccount(TypedDict):
+    """The resource to create. The server generates its `sid`."""
+    cdr_keep_days: NotRequired[int]
+    """Retention of call records and conversation data, in days. Default: unlimited. Recordings have their own retention period."""
+    limits: NotRequired[LimitsDocument]
+    """The account's limits. Default: no account-level limits."""
+    name: NotRequired[str]
+    """A display name."""
+    parent: NotRequired[str]
+    """The parent account, whose owners can also act in this sub-account."""
+    status: NotRequired[Literal["active", "suspended"]]
+    """The account status. Default: active."""
+    token: NotRequired[Union[str, dict[str, Any]]]
+    """The initial AccountToken, stored hashed. Later changes to this field are ignored."""
+    zone: NotRequired[str]
+    """The time zone of the account's timestamps. Default: the node's."""
+
+
 class NewApiKey(TypedDict):
     """The API key to create."""
     allowedAddresses: NotRequired[list[str]]
@@ -2428,6 +2446,40 @@ class NewApiKey(TypedDict):
     """A label that describes the key's purpose."""
     scopes: list[Scope]
     """The key's scopes. At least one is required."""
+
+
+class NewApplication(TypedDict):
+    """The resource to create. The server generates its `sid`."""
+    agent_url: NotRequired[str]
+    """Receives agents' status and call events. Default: none are sent."""
+    answerime: NotRequired[bool]
+    """Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false."""
+    cdr_url: NotRequired[str]
+    """The default CDR callback URL for click-to-call."""
+    destinations: NotRequired[list[Literal["mobile", "landline", "toll_free400", "toll_free800", "short", "foreign"]]]
+    """Allowed destination classes. Default: mobiles and landlines."""
+    inbound_url: NotRequired[str]
+    """The URL that routes calls to inbound numbers without a `to`."""
+    name: NotRequired[str]
+    """A display name."""
+    notice_url: NotRequired[str]
+    """The result callback URL for notifications and verification codes. Default: no callbacks."""
+    origins: NotRequired[list[str]]
+    """Web origins allowed to dial with browser tokens. Default: none."""
+    record_agent_calls: NotRequired[bool]
+    """Whether to record forwarded calls and agent calls outside queues. Default: true."""
+    recording_keep_days: NotRequired[int]
+    """Recording retention, in days. Default: the node's setting."""
+    recording_link_s: NotRequired[int]
+    """The lifetime of a recording link, in seconds. Default: the node's setting."""
+    recording_url: NotRequired[str]
+    """The callback URL notified when a recording is ready. Default: no callbacks."""
+    semantic_status: NotRequired[bool]
+    """Whether errors use their own HTTP status. Default: false, so the status is always 200, as published."""
+    status_url: NotRequired[str]
+    """The default status callback URL for click-to-call."""
+    webhook_secret: NotRequired[Union[str, dict[str, Any]]]
+    """The initial callback signing secret (Standard Webhooks), stored encrypted. Later changes to this field are ignored: rotate the secret instead, which keeps two active."""
 
 
 class NewBrowserToken(TypedDict):
@@ -2662,7 +2714,7 @@ NoticeRequest = TypedDict(
         # Addition: the status callback URL. Overrides the application's.
         "statusUrl": 'NotRequired[Union[str, float]]',
         # The play count, excluding replays that the listener requests.
-        "times": 'NotRequired[Union[Literal["1", "2", "3"], int]]',
+        "times": 'NotRequired[Union[int, Literal["1", "2", "3"]]]',
         # The number to call: a mobile, or a landline with area code. A +86, 0086 or 86 prefix, spaces,
         # hyphens and parentheses are accepted.
         "to": 'Union[str, float]',
@@ -4137,7 +4189,7 @@ class ConversationActionAddCall(AddCall):
     action: Literal["addCall"]
 
 
-class ConversationActionCancelCall(CancelCall):
+class ConversationActionCancelCall(TypedDict):
     """An action on a conversation."""
     action: Literal["cancelCall"]
 

@@ -305,7 +305,7 @@ export class Operations {
    * The ID and secrets are generated. Secrets are returned only once: a retry with the same `Idempotency-Key` returns the same resource without them.
    */
   createAccount(
-    body: t.AccountDocument,
+    body: t.NewAccount,
     options?: CreateOptions,
   ): Promise<t.AccountWritten> {
     return this.#transport.json({
@@ -677,7 +677,7 @@ export class Operations {
    * The ID and secrets are generated. Secrets are returned only once: a retry with the same `Idempotency-Key` returns the same resource without them.
    */
   createApplication(
-    body: t.ApplicationDocument,
+    body: t.NewApplication,
     options?: CreateOptions,
   ): Promise<t.ApplicationWritten> {
     return this.#transport.json({
@@ -3762,7 +3762,7 @@ export class Operations {
    * The ID and secrets are generated. Secrets are returned only once: a retry with the same `Idempotency-Key` returns the same resource without them.
    */
   createSubAccount(
-    body: t.AccountDocument,
+    body: t.NewAccount,
     options?: CreateOptions,
   ): Promise<t.AccountWritten> {
     return this.#transport.json({

@@ -97,13 +97,13 @@ export interface AddCall {
   /** The audio played to the caller before the third party is dialled. */
   greetVoice?: string | number;
   /** Whether to start recording, if the call is not already being recorded. */
-  record?: "0" | "1" | "2" | "true" | "false" | number | boolean;
+  record?: number | "0" | "1" | "2" | "true" | "false" | boolean;
   /** As in click2call. */
-  ringbackMode?: "0" | "1" | number;
+  ringbackMode?: number | "0" | "1";
   /** As in click2call. */
   ringbackVoice?: string | number;
   /** The third party's ring timeout in seconds, at most 600. Omit it or send 0 for 120. */
-  timeout?: string | number;
+  timeout?: number | string;
 }
 
 /** The result of adding a number. */
@@ -561,7 +561,7 @@ export interface BatchNoticeRequest {
   /** Addition: the status callback URL. Overrides the application's. */
   statusUrl?: string | number;
   /** The play count, excluding replays that the listener requests. */
-  times?: "1" | "2" | "3" | number;
+  times?: number | "1" | "2" | "3";
   /**
    * Up to 100,000 numbers, separated by commas (ASCII or full-width), `、`, semicolons or line
    * breaks. Each has the format of a single notification's `to`. Surrounding spaces and duplicates
@@ -758,7 +758,7 @@ export interface CallDetailRecord {
   hangupReason: string;
   /** The confirmation key that was pressed. */
   inputKey: string;
-  /** Not included in callbacks or JSON Lines exports. */
+  /** Absent from the callback that is sent when a call ends. */
   outcome?: CdrOutcome;
   /** For a notification or verification code: `1` for a ring timeout, `2` for any other failure. */
   reason: string;
@@ -1516,19 +1516,19 @@ export interface Click2Call {
    * Addition: masks called numbers as `138****0001` in callbacks, and for credentials without the
    * `numbers:read` scope.
    */
-  maskedCallee?: "true" | "false" | boolean;
+  maskedCallee?: boolean | "true" | "false";
   /**
    * Maximum talk time in seconds, from when the parties are connected. Omit it or send 0 for no
    * limit.
    */
-  maxDuration?: string | number;
+  maxDuration?: number | string;
   /**
    * 0 does not record. 1 records from when the callee rings. 2 or `true` records from when the
    * callee answers.
    */
-  record?: "0" | "1" | "2" | "true" | "false" | number | boolean;
+  record?: number | "0" | "1" | "2" | "true" | "false" | boolean;
   /** 0: the caller hears the callee's ringback and failure announcements; 1: the platform's. */
-  ringbackMode?: "0" | "1" | number;
+  ringbackMode?: number | "0" | "1";
   /**
    * With `ringbackMode` 1, the audio played to the caller while the callee rings. Default: a
    * ringback tone.
@@ -2535,6 +2535,27 @@ export interface MonthlyUsage {
   zone: string;
 }
 
+/** The resource to create. The server generates its `sid`. */
+export interface NewAccount {
+  /** Retention of call records and conversation data, in days. Default: unlimited. Recordings have their own retention period. */
+  cdr_keep_days?: number;
+  /** The account's limits. Default: no account-level limits. */
+  limits?: LimitsDocument;
+  /** A display name. */
+  name?: string;
+  /** The parent account, whose owners can also act in this sub-account. */
+  parent?: string;
+  /** The account status. Default: active. */
+  status?: "active" | "suspended";
+  /** The initial AccountToken, stored hashed. Later changes to this field are ignored. */
+  token?: string | {
+    fingerprint?: string;
+    set: boolean;
+  };
+  /** The time zone of the account's timestamps. Default: the node's. */
+  zone?: string;
+}
+
 /** The API key to create. */
 export interface NewApiKey {
   /**
@@ -2547,6 +2568,43 @@ export interface NewApiKey {
   label: string;
   /** The key's scopes. At least one is required. */
   scopes: Scope[];
+}
+
+/** The resource to create. The server generates its `sid`. */
+export interface NewApplication {
+  /** Receives agents' status and call events. Default: none are sent. */
+  agent_url?: string;
+  /** Whether result callbacks also include `answerime`, the published sample's misspelling. Default: false. */
+  answerime?: boolean;
+  /** The default CDR callback URL for click-to-call. */
+  cdr_url?: string;
+  /** Allowed destination classes. Default: mobiles and landlines. */
+  destinations?: Array<"mobile" | "landline" | "toll_free400" | "toll_free800" | "short" | "foreign">;
+  /** The URL that routes calls to inbound numbers without a `to`. */
+  inbound_url?: string;
+  /** A display name. */
+  name?: string;
+  /** The result callback URL for notifications and verification codes. Default: no callbacks. */
+  notice_url?: string;
+  /** Web origins allowed to dial with browser tokens. Default: none. */
+  origins?: string[];
+  /** Whether to record forwarded calls and agent calls outside queues. Default: true. */
+  record_agent_calls?: boolean;
+  /** Recording retention, in days. Default: the node's setting. */
+  recording_keep_days?: number;
+  /** The lifetime of a recording link, in seconds. Default: the node's setting. */
+  recording_link_s?: number;
+  /** The callback URL notified when a recording is ready. Default: no callbacks. */
+  recording_url?: string;
+  /** Whether errors use their own HTTP status. Default: false, so the status is always 200, as published. */
+  semantic_status?: boolean;
+  /** The default status callback URL for click-to-call. */
+  status_url?: string;
+  /** The initial callback signing secret (Standard Webhooks), stored encrypted. Later changes to this field are ignored: rotate the secret instead, which keeps two active. */
+  webhook_secret?: string | {
+    fingerprint?: string;
+    set: boolean;
+  };
 }
 
 /** Restrictions for a browser token. All fields are optional. */
@@ -2793,7 +2851,7 @@ export interface NoticeRequest {
   /** Addition: the status callback URL. Overrides the application's. */
   statusUrl?: string | number;
   /** The play count, excluding replays that the listener requests. */
-  times?: "1" | "2" | "3" | number;
+  times?: number | "1" | "2" | "3";
   /**
    * The number to call: a mobile, or a landline with area code. A +86, 0086 or 86 prefix, spaces,
    * hyphens and parentheses are accepted.
