@@ -9,7 +9,7 @@ use yunling_domain::conversation::ByeType;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 
 use crate::{
-    Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange, backend, call_counts, compare,
+    Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange, backend, call_counts, cdrs::columns, compare,
     entity::call::{ActiveModel, Column, Entity, Model},
 };
 
@@ -260,7 +260,8 @@ pub async fn of_conversation(
     rows.into_iter().map(Cdr::try_from).collect()
 }
 
-/// The calls of those of the account's conversations, each conversation's by their places in it.
+/// The calls of those of the account's conversations, each conversation's by their places in it, without
+/// their media measurements.
 ///
 /// # Errors
 /// Those of a read.
@@ -272,19 +273,17 @@ pub async fn of_conversations(
     if conversations.is_empty() {
         return Ok(Vec::new());
     }
-    let rows = Entity::find()
-        .filter(compare::these(
-            Column::ConversationId,
-            conversations.iter().map(ConversationId::as_str),
-            Column::Account,
-            account.as_str(),
-        ))
-        .order_by_asc(Column::ConversationId)
-        .order_by_asc(Column::Leg)
-        .order_by_asc(Column::CallId)
-        .all(connection)
-        .await?;
-    rows.into_iter().map(Cdr::try_from).collect()
+    // `|| ''` as in `compare::these`.
+    let sql = format!(
+        "SELECT {} FROM \"call\" AS c WHERE c.conversation_id IN ({}) AND c.account || '' = ? \
+         ORDER BY c.conversation_id, c.leg, c.call_id",
+        columns::COLUMNS,
+        vec!["?"; conversations.len()].join(", "),
+    );
+    let mut values: Vec<sea_orm::Value> = conversations.iter().map(|id| id.as_str().into()).collect();
+    values.push(account.as_str().into());
+    let statement = backend::statement(connection.get_database_backend(), &sql, values);
+    columns::read(connection, statement).await
 }
 
 /// Calls of these kinds to these numbers that were dialled since an instant and are over, each with

@@ -6,18 +6,20 @@
 //! most so many rows a page; what was found until there is given, with a cursor to go on from. So no
 //! page is slow, and none is counted.
 
+pub(crate) mod columns;
 mod outcome;
 mod purge;
 mod text;
 mod user_data;
 
-use sea_orm::{ConnectionTrait, DbBackend, EntityTrait, FromQueryResult, Value};
+use sea_orm::{ConnectionTrait, DbBackend, FromQueryResult, Value};
 use serde::{Deserialize, Serialize};
 use yunling_domain::call_outcome::CallOutcome;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::{AccountId, ApplicationId, Micros, RequestId};
 
-use crate::{Cursor, RequestKind, StoreError, TimeRange, calls::Cdr, entity::call};
+use self::columns::COLUMNS;
+use crate::{Cursor, RequestKind, StoreError, TimeRange, calls::Cdr};
 use text::Text;
 
 pub use outcome::outcome;
@@ -212,8 +214,7 @@ pub async fn find(
     let backend = connection.get_database_backend();
     let reach = reach(connection, account, filter, part).await?;
     let look = page(account, filter, part, &reach);
-    let rows = call::Entity::find().from_raw_sql(look.statement(backend)).all(connection).await?;
-    let mut rows = rows.into_iter().map(Cdr::try_from).collect::<Result<Vec<_>, _>>()?;
+    let mut rows = columns::read(connection, look.statement(backend)).await?;
     let limit = usize::try_from(part.limit).unwrap_or(usize::MAX);
     if rows.len() > limit {
         rows.truncate(limit);
@@ -318,13 +319,6 @@ pub async fn plan(
     }
     Ok(lines)
 }
-
-/// What a result shows: not the measurements, which would have to be read as JSON.
-const COLUMNS: &str = "c.call_id, c.conversation_id, c.request_id, c.account, c.application, \
-    c.kind, c.from_number, c.to_number, c.trunk, c.started_at, c.ring_at, c.answered_at, \
-    c.ended_at, c.duration_s, c.result, c.reason, c.cause, c.fault, c.sip_code, c.q850, \
-    c.input_key, NULL AS figures, c.rule, c.leg, c.bye_type, c.hangup_reason, c.agent, c.queue, \
-    c.role, c.no_media";
 
 fn number(count: u64) -> Value {
     i64::try_from(count).unwrap_or(i64::MAX).into()

@@ -1,0 +1,55 @@
+//! The columns that a result shows, read by position: an export reads millions of rows, and reading
+//! by name costs a lookup for each value.
+
+use sea_orm::{ConnectionTrait, QueryResult, Statement};
+
+use crate::{StoreError, calls::Cdr, entity::call::Model};
+
+/// Of `"call" AS c`. The measurements are left out, because they would have to be parsed as JSON.
+pub(crate) const COLUMNS: &str = "c.call_id, c.conversation_id, c.request_id, c.application, \
+    c.kind, c.from_number, c.to_number, c.trunk, c.started_at, c.ring_at, c.answered_at, \
+    c.ended_at, c.duration_s, c.result, c.reason, c.cause, c.fault, c.sip_code, c.q850, \
+    c.input_key, c.rule, c.leg, c.bye_type, c.hangup_reason, c.agent, c.queue, c.role, c.no_media";
+
+/// Runs a statement that selects [`COLUMNS`].
+pub(crate) async fn read(
+    connection: &impl ConnectionTrait,
+    statement: Statement,
+) -> Result<Vec<Cdr>, StoreError> {
+    connection.query_all_raw(statement).await?.iter().map(decode).collect()
+}
+
+fn decode(row: &QueryResult) -> Result<Cdr, StoreError> {
+    Cdr::try_from(Model {
+        call_id: row.try_get_by_index(0)?,
+        conversation_id: row.try_get_by_index(1)?,
+        request_id: row.try_get_by_index(2)?,
+        application: row.try_get_by_index(3)?,
+        kind: row.try_get_by_index(4)?,
+        from_number: row.try_get_by_index(5)?,
+        to_number: row.try_get_by_index(6)?,
+        trunk: row.try_get_by_index(7)?,
+        started_at: row.try_get_by_index(8)?,
+        ring_at: row.try_get_by_index(9)?,
+        answered_at: row.try_get_by_index(10)?,
+        ended_at: row.try_get_by_index(11)?,
+        duration_s: row.try_get_by_index(12)?,
+        result: row.try_get_by_index(13)?,
+        reason: row.try_get_by_index(14)?,
+        cause: row.try_get_by_index(15)?,
+        fault: row.try_get_by_index(16)?,
+        sip_code: row.try_get_by_index(17)?,
+        q850: row.try_get_by_index(18)?,
+        input_key: row.try_get_by_index(19)?,
+        rule: row.try_get_by_index(20)?,
+        leg: row.try_get_by_index(21)?,
+        bye_type: row.try_get_by_index(22)?,
+        hangup_reason: row.try_get_by_index(23)?,
+        agent: row.try_get_by_index(24)?,
+        queue: row.try_get_by_index(25)?,
+        role: row.try_get_by_index(26)?,
+        no_media: row.try_get_by_index(27)?,
+        account: String::new(),
+        figures: None,
+    })
+}
