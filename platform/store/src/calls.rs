@@ -9,7 +9,9 @@ use yunling_domain::conversation::ByeType;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 
 use crate::{
-    Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange, backend, call_counts, cdrs::columns, compare,
+    Cursor, Page, PageRequest, RequestKind, StoreError, TimeRange, backend, call_counts,
+    cdrs::columns,
+    compare,
     entity::call::{ActiveModel, Column, Entity, Model},
 };
 
@@ -280,7 +282,8 @@ pub async fn of_conversations(
         columns::COLUMNS,
         vec!["?"; conversations.len()].join(", "),
     );
-    let mut values: Vec<sea_orm::Value> = conversations.iter().map(|id| id.as_str().into()).collect();
+    let mut values: Vec<sea_orm::Value> =
+        conversations.iter().map(|id| id.as_str().into()).collect();
     values.push(account.as_str().into());
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
     columns::read(connection, statement).await

@@ -14,8 +14,7 @@ use yunling_app::Directory;
 use yunling_domain::batch::CANCELLED_RULE;
 use yunling_domain::campaign;
 use yunling_domain::event::EventBody;
-use yunling_domain::numbers::Prefix;
-use yunling_domain::{AccountId, ApplicationId, Fault, Micros, Number};
+use yunling_domain::{Fault, Micros};
 use yunling_store::attempts::platform_side::{
     Claim, Claimed, Outlook, claim_seen, look, release, renew_leases,
 };
@@ -26,6 +25,7 @@ use yunling_store::{BULK_ROWS, Lane, StoreError, resources};
 use super::admission::Full;
 use super::gate::{Passed, Verdict, Wanted};
 use super::halted::Halt;
+use super::origin::Origin;
 use super::waiting::{Waiter, Waiting};
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
@@ -93,33 +93,6 @@ pub(crate) struct Dispatcher {
     outlook: Outlook,
     /// When to look again even if nothing of that can be claimed.
     look_at: Instant,
-}
-
-/// What decides which limits a row meets.
-#[derive(PartialEq, Eq, Hash)]
-struct Origin {
-    /// Batches may take less of a limit than others.
-    lane: AttemptLane,
-    account: AccountId,
-    application: ApplicationId,
-    from_number: Option<String>,
-    /// Trunks come from the route where there is one.
-    route: Option<Prefix>,
-}
-
-impl Origin {
-    fn of(attempt: &Attempt, directory: &Directory) -> Self {
-        let queued = &attempt.queued;
-        let routes = directory.routes();
-        let to = (!routes.is_empty()).then(|| Number::parse_dialable(&queued.to_number).ok());
-        Self {
-            route: to.flatten().and_then(|to| routes.find(&to).map(|(prefix, _)| prefix.clone())),
-            lane: queued.lane,
-            account: queued.account.clone(),
-            application: queued.application.clone(),
-            from_number: queued.from_number.clone(),
-        }
-    }
 }
 
 impl Dispatcher {

@@ -5,5 +5,6 @@ pub(super) mod dispatcher;
 pub(super) mod gate;
 pub(super) mod halted;
 mod leases;
+mod origin;
 pub(super) mod requeue;
 pub(super) mod waiting;
