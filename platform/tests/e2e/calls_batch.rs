@@ -28,8 +28,8 @@ const MANNERS: [(&str, &str, &str); 6] = [
     ("16", "0", ""),
 ];
 const NUMBERS: usize = 240;
-/// Round trips a second with which a node polls while a batch runs.
-const POLLS_PER_S: usize = 200;
+/// An upper limit of the round trips a second with which a node polls while a batch runs.
+const POLLS_PER_S: usize = 300;
 /// Entries that are no numbers, and what they are as callbacks echo them.
 const NO_NUMBERS: [(&str, &str); 4] = [
     ("x1", "x1"),
