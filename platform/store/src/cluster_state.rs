@@ -5,12 +5,14 @@
 use sea_orm::{DatabaseConnection, SqlxPostgresConnector};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use sqlx::postgres::{PgConnectOptions, PgPoolOptions};
 
 use crate::backend::{self, in_time, values};
 use crate::{BULK_ROWS, JobPool, Store, StoreError};
 
 /// How often [`ClusterState::update`] tries against concurrent changes.
 const TRIES: usize = 8;
+const CONNECTIONS: u32 = 2;
 
 /// A kind of shared document. One that is missing or unreadable has its default value.
 pub trait Shared: Serialize + DeserializeOwned + Default {
@@ -35,7 +37,10 @@ impl ClusterState {
     /// `None` on SQLite, which serves one node.
     pub fn of(store: &Store) -> Option<Self> {
         let JobPool::Postgres(pool) = store.job_pool() else { return None };
-        Some(Self(SqlxPostgresConnector::from_sqlx_postgres_pool(pool.clone())))
+        // A pool of its own: a call that needs a lease must not wait behind the jobs' polling.
+        let options = PgPoolOptions::clone(pool.options()).max_connections(CONNECTIONS);
+        let pool = options.connect_lazy_with(PgConnectOptions::clone(&pool.connect_options()));
+        Some(Self(SqlxPostgresConnector::from_sqlx_postgres_pool(pool)))
     }
 
     /// A connection that long searches do not compete for.

@@ -34,6 +34,10 @@ async fn click(api: &Api, caller: &Handset<'_>, callee: &Handset<'_>, fields: Va
     sid
 }
 
+fn digits() -> Value {
+    json!({ "contents": [{ "type": "digits", "content": "1" }] })
+}
+
 fn get(url: &str) -> reqwest::RequestBuilder {
     reqwest::Client::builder().no_proxy().build().unwrap().get(url)
 }
@@ -77,7 +81,7 @@ async fn a_conversation_and_its_recording_are_used_through_the_other_node() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_limit_is_exact_wherever_calls_start() {
     let server = Server::start().await;
-    let six = |document: &mut Value| document["accounts"][0]["max_calls"] = json!(6);
+    let six = |document: &mut Value| document["accounts"][0]["limits"]["max_calls"] = json!(6);
     let (TalkWorld { world, .. }, second) = &two_nodes(&server, six).await;
     let (apis, mut sids) = ([world.node.api(), second.api()], Vec::new());
     for n in 0..3 {
@@ -110,7 +114,7 @@ async fn keys_tokens_and_resources_are_the_same_on_every_node() {
     let (apis, path) =
         ([world.node.api(), second.api()], format!("/Accounts/{ACCOUNT}/VoiceNotices"));
     for n in 0..20 {
-        let (key, body) = (format!("key-{n}"), notice_body(&format!("139{n:06}10"), &json!({})));
+        let (key, body) = (format!("key-{n}"), notice_body(&format!("139{n:06}10"), &digits()));
         let headers = [("idempotency-key", key.as_str())];
         let sent = apis.iter().map(|api| api.try_send(Method::POST, &path, Some(&body), &headers));
         let replies: Vec<_> = join_all(sent).await.into_iter().map(Result::unwrap).collect();
@@ -170,8 +174,9 @@ async fn a_draining_node_passes_new_calls_on_and_a_dead_one_is_taken_over() {
         }
         let (caller, callee) =
             (phone(&world, 2, CALLER_HZ).await, phone(&world, 3, CALLEE_HZ).await);
+        let fields = digits();
         let clicked = click(&first, &caller, &callee, json!({}));
-        let (notice, _) = join(first.notice("13900000010", &json!({})), clicked).await;
+        let (notice, _) = join(first.notice("13900000010", &fields), clicked).await;
         world.customer.wait_for_result(&notice.request_id).await;
         sid
     };

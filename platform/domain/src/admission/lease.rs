@@ -119,6 +119,8 @@ impl Lease {
     /// [`Shortage`].
     pub fn check_line(&mut self, limits: Limits, now: Micros) -> Result<(), Shortage> {
         if limits.max_calls.is_none() || self.spare > 0 {
+            // The call may still have to wait for another limit's lease.
+            self.wants_line_until = self.wants_line_until.max(now.plus_ms(PICK_UP_MS));
             return Ok(());
         }
         self.wants_line_until = now.plus_ms(REQUEST_MS);

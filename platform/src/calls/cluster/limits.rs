@@ -20,6 +20,8 @@ use crate::cluster::{self, Cluster, Dialler};
 const TICK: Duration = Duration::from_millis(100);
 /// How often the calls of nodes without a lease are counted.
 const COUNT_EVERY: Duration = Duration::from_secs(2);
+/// How often the database's clock is read, if nothing needs to be counted.
+const CLOCK_EVERY: Duration = Duration::from_secs(60);
 /// A dead node's calls have been taken over by then.
 const FORGOTTEN: Duration = TAKEOVER.saturating_add(Duration::from_secs(10));
 
@@ -75,15 +77,20 @@ async fn sync(
     if holders.is_empty() {
         return Ok(());
     }
-    if others.counted_at.is_none_or(|at| at.elapsed() >= COUNT_EVERY) {
-        *others = count(context, cluster, &nodes).await?;
-    }
     let names: Vec<String> = holders.iter().map(Holder::ledger).collect();
     let ledgers: Vec<Versioned<Ledger>> = cluster.state.read(&names).await?;
     if ledgers.iter().flat_map(|it| it.value.processes()).any(|it| !cluster.may_be_running(it)) {
         // A node that has only just started must not lose its lease.
         cluster.refresh().await?;
         nodes = look(context);
+    }
+    let is_listed = |node: &Dialler| {
+        let lists = |it: &Versioned<Ledger>| it.value.processes().any(|it| it == node.process);
+        node.is_live && ledgers.iter().all(lists)
+    };
+    let max_age = if nodes.iter().all(is_listed) { CLOCK_EVERY } else { COUNT_EVERY };
+    if others.counted_at.is_none_or(|at| at.elapsed() >= max_age) {
+        *others = count(context, cluster, &nodes).await?;
     }
     let mut synced = Vec::new();
     for (holder, stored) in holders.iter().zip(ledgers) {

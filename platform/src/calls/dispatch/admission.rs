@@ -164,6 +164,38 @@ impl Admission {
         Permit { admission: Arc::clone(self), held }
     }
 
+    /// Channels are leased first, in one order on all nodes. Call starts expire, so they come last
+    /// and are requested together.
+    fn check_leases(
+        &self,
+        leases: &mut HashMap<Holder, Lease>,
+        wanted: &[Wanted],
+        now: Micros,
+    ) -> Result<(), Full> {
+        let mut full: Option<Full> = None;
+        for Wanted { holder, limits, .. } in wanted {
+            let lease = leases.entry(holder.clone()).or_default();
+            if let Err(shortage) = lease.check_line(*limits, now) {
+                full = Some(holder.full(shortage, now));
+                break;
+            }
+        }
+        let has_lines = full.is_none();
+        for Wanted { holder, limits, .. } in wanted.iter().filter(|_| has_lines) {
+            let lease = leases.entry(holder.clone()).or_default();
+            if let Err(shortage) = lease.check_rate(*limits, now) {
+                full = Some(holder.full(shortage, now));
+                if shortage != Shortage::Leasing {
+                    break;
+                }
+            }
+        }
+        if full.as_ref().is_some_and(|full| full.is_leasing) {
+            self.needs_lease.notify_one();
+        }
+        full.map_or(Ok(()), Err)
+    }
+
     fn take_each(self: &Arc<Self>, wanted: &[Wanted], now: Micros) -> Result<Permit, Full> {
         let Gauges { by_holder: gauges, leases } = &mut *self.gauges.lock();
         for Wanted { holder, limits, .. } in wanted {
@@ -185,18 +217,7 @@ impl Admission {
             gauge.check(now).map_err(|wait| holder.full(Shortage::Wait(wait), now))?;
         }
         if let Some(leases) = leases {
-            // Channels first, in one order on all nodes: a call start expires while it waits.
-            for check in [Lease::check_line, Lease::check_rate] {
-                for Wanted { holder, limits, .. } in wanted {
-                    let lease = leases.entry(holder.clone()).or_default();
-                    if let Err(shortage) = check(lease, *limits, now) {
-                        if shortage == Shortage::Leasing {
-                            self.needs_lease.notify_one();
-                        }
-                        return Err(holder.full(shortage, now));
-                    }
-                }
-            }
+            self.check_leases(leases, wanted, now)?;
             for Wanted { holder, .. } in wanted {
                 leases.entry(holder.clone()).or_default().take(now);
             }
