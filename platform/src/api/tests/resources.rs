@@ -144,7 +144,7 @@ async fn what_is_wrong_is_told_with_its_field_and_in_a_file_with_its_place() {
             json!({ "name": "q", "when_late": { "number": "13800100001" } }),
             400,
             "max_wait_s",
-            "missing",
+            "is required",
         ),
         (queue, json!({ "name": "q", "application": APPID, "music": "no.wav" }), 422, "", "no.wav"),
         (
