@@ -12,7 +12,7 @@ export default async ({ account, application, api, open, signIn, until, picture 
   await page.locator("[name=appid]").selectOption(application);
   await page.locator('[name="contents[0].type"]').selectOption("digits");
   // Long enough that no call ends by itself.
-  await page.getByLabel("Content").fill("1234567890".repeat(3));
+  await page.getByLabel("Content").fill("1234567890".repeat(10));
   await page.getByLabel("Play count").fill("3");
 
   const preview = page.getByRole("region", { name: "Import preview" });
