@@ -63,9 +63,10 @@ class Daemon:
         return self.log.read_text(errors="replace")
 
     def wait_until(self, is_ready: Callable[[], object]) -> None:
-        until(lambda: self.process.poll() is not None or is_ready(), f"{self.log.stem} is ready")
-        if self.process.poll() is not None:
-            raise RuntimeError(f"{self.log.stem} exited:\n{self.output()[-3000:]}")
+        with suppress(AssertionError):
+            until(lambda: self.process.poll() is not None or is_ready(), "ready")
+        if self.process.poll() is not None or not is_ready():
+            raise RuntimeError(f"{self.log.stem} did not start:\n{self.output()[-3000:]}")
 
     def stop(self) -> int:
         """Asks it to stop, kills it if it does not, and returns its exit code."""

@@ -78,7 +78,7 @@ class Rig:
 
     def results(self) -> dict[str, list[Any]]:
         """The result callbacks of notices, by number. A repeated callback counts once."""
-        return self._callbacks_by("to", "result")
+        return self._callbacks_by("to", "callid")
 
     def records(self) -> dict[str, list[Any]]:
         """The CDR callbacks of conversations, by their sid."""
@@ -99,7 +99,7 @@ class Rig:
         except Exception as error:
             for file in sorted(self.cluster.folder.glob("[nk]*.log")):
                 lines = file.read_text(errors="replace").splitlines()
-                for line in [line for line in lines if " INFO " not in line][-15:]:
+                for line in [line for line in lines if " INFO " not in line][-6:]:
                     error.add_note(f"{file.stem}: {line[:300]}")
             raise
 
