@@ -91,7 +91,7 @@ impl Operation {
 
     /// Whether it begins a session, or goes on with one: `sign_in` tries those.
     fn is_before_a_session(&self) -> bool {
-        self.security.is_null() || self.security == json!([{ "refreshCookie": [] }])
+        self.security == json!([]) || self.security == json!([{ "refreshCookie": [] }])
     }
 
     /// The path with these values of its parameters.

@@ -111,7 +111,7 @@ fn a_file_that_cannot_be_is_told_of() {
     assert!(rig.plane.record(recording(3, &file)));
     match rig.kind() {
         EventKind::Recorded { octets: 0, failure: Some(why), .. } => {
-            assert!(why.contains("has this name"), "{why}");
+            assert!(why.contains("with this name already exists"), "{why}");
         }
         other => panic!("expected a failure, got {other:?}"),
     }
