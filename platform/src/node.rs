@@ -191,7 +191,9 @@ impl Node {
             hub.join(cluster);
         }
         let config = switch_config(self.app.settings(), sip_key)?;
-        self.switch = Some(Switch::start(config, Arc::clone(&routes) as _).await?);
+        let switch = Switch::start(config, Arc::clone(&routes) as _).await?;
+        switch.report_available_for(SIP_AVAILABLE);
+        self.switch = Some(switch);
         self.routes = Some(routes);
         Ok(())
     }

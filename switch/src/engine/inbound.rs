@@ -141,6 +141,12 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
             offer(core, route(core, request, source, purpose)?, back, Source::Trunks(trunks));
         }
         Some(Err(status)) => respond(core, &request, back, &status),
+        // A starting node does not know its trunks yet.
+        None if !core.has_trunks.load(Ordering::Acquire)
+            && core.available_until.lock().is_some() =>
+        {
+            respond(core, &request, back, &Status::new(503));
+        }
         None => return Some(request),
     }
     None

@@ -76,6 +76,8 @@ struct Core {
     /// No new calls are taken.
     draining: AtomicBool,
     closed: AtomicBool,
+    /// Whether the platform has named its trunks yet.
+    has_trunks: AtomicBool,
     /// After this, OPTIONS from trunks get 503.
     available_until: parking_lot::Mutex<Option<std::time::Instant>>,
 }
@@ -154,6 +156,7 @@ impl Switch {
             tracer,
             draining: AtomicBool::new(false),
             closed: AtomicBool::new(false),
+            has_trunks: AtomicBool::new(false),
             available_until: parking_lot::Mutex::default(),
         });
         let weak = Arc::downgrade(&core);
@@ -231,6 +234,7 @@ impl Engine for Switch {
 
     fn keep_trunks(&self, trunks: Vec<TrunkPlan>) {
         self.core.sources.set(&trunks);
+        self.core.has_trunks.store(true, Ordering::Release);
         self.core.trunks.keep(trunks);
     }
 
