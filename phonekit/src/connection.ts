@@ -8,7 +8,7 @@ const CONNECT_MS = 5000;
 const PROBE_MS = 4000;
 /** Two missed heartbeats. */
 const SILENCE_MS = 12_000;
-const MAX_RETRY_MS = 4000;
+const MAX_RETRY_MS = 2000;
 const RESUME_TOKEN_MS = 23.9 * 3600_000;
 const MAX_PENDING = 64;
 const MAX_FRAME_BYTES = 8192;

@@ -9,7 +9,7 @@ import { Speaker, type Warn } from "./speaker.js";
 
 /** 25 s, which is below the idle timeout of common proxies. */
 const HEARTBEATS_PER_REGISTER = 5;
-const MAX_RETRY_MS = 5000;
+const MAX_RETRY_MS = 2000;
 
 /** Keeps this page registered and attached, and receives the server's calls. */
 export class WebPhone {

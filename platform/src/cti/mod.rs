@@ -55,9 +55,9 @@ enum Server {
 
 impl Endpoint {
     /// A node that has lost the database turns pages away at once, so that they try another.
-    fn check_available(&self) -> Result<(), StatusCode> {
+    fn check_available(&self) -> poem::Result<()> {
         let is_cut_off = self.cluster.as_ref().is_some_and(|cluster| cluster.is_cut_off());
-        if is_cut_off { Err(StatusCode::SERVICE_UNAVAILABLE) } else { Ok(()) }
+        if is_cut_off { Err(unavailable()) } else { Ok(()) }
     }
 
     /// Finds the node that serves an agent, and repeats the handshake there if it is another.
@@ -67,7 +67,7 @@ impl Endpoint {
         agent: &str,
         handshake: Outgoing,
     ) -> Result<Server, AppError> {
-        let unavailable = || AppError::new(error_code::CONVERSATION_ELSEWHERE);
+        let unreachable = || AppError::new(error_code::CONVERSATION_ELSEWHERE);
         let account = self.app.directory().owner_of(application).map(|account| account.id.clone());
         let (Some(cluster), Some(account)) = (&self.cluster, account) else {
             let refused = || AppError::new(error_code::SIGN_IN_REFUSED);
@@ -75,12 +75,17 @@ impl Endpoint {
         };
         let found = handshake.from.scope(self.app.centre_elsewhere(&account, Some(agent)));
         let Some(node) = found.await.0? else {
-            return self.hub.clone().map(Server::Here).ok_or_else(unavailable);
+            return self.hub.clone().map(Server::Here).ok_or_else(unreachable);
         };
         let relay =
-            Relay::open(cluster, node, handshake, limits()).await.ok_or_else(unavailable)?;
+            Relay::open(cluster, node, handshake, limits()).await.ok_or_else(unreachable)?;
         Ok(Server::Elsewhere(Arc::clone(cluster), Box::new(relay)))
     }
+}
+
+/// Refuses a handshake. As a response, it is not logged as an internal error.
+fn unavailable() -> poem::Error {
+    poem::Error::from_response(StatusCode::SERVICE_UNAVAILABLE.into())
 }
 
 fn limits() -> WebSocketConfig {

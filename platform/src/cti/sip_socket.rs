@@ -38,7 +38,7 @@ pub(super) async fn open(
         .ok_or(StatusCode::FORBIDDEN)?;
     let socket = socket.protocols(["sip"]).config(limits());
     let server = endpoint.server(&application, &number, Outgoing::like(request)).await;
-    let hub = match server.or(Err(StatusCode::SERVICE_UNAVAILABLE))? {
+    let hub = match server.map_err(|_| super::unavailable())? {
         Server::Here(hub) => hub,
         Server::Elsewhere(cluster, relay) => {
             // poem wants a callback that is `Sync`.

@@ -1,5 +1,6 @@
 """Restarts and failures of nodes, under load through nginx and Kamailio."""
 
+import os
 import signal
 import time
 import unittest
@@ -19,6 +20,7 @@ PSTN_AGENTS = ("13900100050", "13900200050")
 RECONNECT_S = 10
 
 
+@unittest.skipUnless(os.environ.get("YUNLING_SOAK"), "takes minutes; run with --soak")
 class Failures(unittest.TestCase):
     def setUp(self) -> None:
         self.rig = Rig(self.enterContext(ExitStack()))

@@ -21,6 +21,9 @@ use crate::cluster::{Cluster, Home};
 const LOOK: Duration = Duration::from_millis(200);
 /// Calls that were accepted just before the handover have registered by then.
 const SETTLE: Duration = Duration::from_millis(500);
+/// A phone that answered a dead node's call holds it for 32 s, waiting for the ACK (RFC 3261
+/// §13.3.1.4). Counted from the takeover of the home, 6 s after the node died.
+const STRANDED: Duration = Duration::from_secs(32);
 const STORE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The start of the ID of the call that stands for one on another node.
 const ELSEWHERE: &str = "elsewhere:";
@@ -36,6 +39,8 @@ pub(super) struct Tenure {
     /// At a former home: agents whom it still serves.
     kept: Agents,
     left_at: Option<Instant>,
+    /// At the home: agents who were in calls on a dead node, and since when that is known.
+    stranded: Option<(Agents, Instant)>,
     /// Agents who are offered no call here.
     blocked: Agents,
 }
@@ -214,9 +219,17 @@ impl Hub {
                 state.acd.set_page_attached(agent, true, now);
                 state.acd.set_page_attached(agent, is_attached, now);
             }
-            state.block(foreign.iter().cloned().chain(in_calls).collect(), now);
+            let in_calls: Agents = in_calls.into_iter().collect();
+            let stranded = match state.tenure.stranded.take() {
+                _ if is_new => Some((&in_calls - &foreign, Instant::now())),
+                stranded => stranded.filter(|(_, since)| since.elapsed() < STRANDED),
+            };
+            let mut busy = &foreign | &in_calls;
+            busy.extend(stranded.iter().flat_map(|(agents, _)| agents.clone()));
+            state.block(busy, now);
             let blocked = std::mem::take(&mut state.tenure.blocked);
-            state.tenure = Tenure { is_home: true, foreign, blocked, ..Tenure::default() };
+            state.tenure =
+                Tenure { is_home: true, foreign, stranded, blocked, ..Tenure::default() };
         });
         Ok(())
     }
