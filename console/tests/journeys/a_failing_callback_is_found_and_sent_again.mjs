@@ -24,7 +24,7 @@ export default async ({ account, application, api, open, signIn, until, picture 
   // An identifier goes into the one field for all of them.
   await page.getByRole("searchbox").fill(requestid);
   await page.keyboard.press("Enter");
-  await page.locator(".story").getByText("投递失败").first().waitFor();
+  await page.locator(".story").getByText("推送失败").first().waitFor();
   await page.getByRole("tab", { name: /回调/ }).click();
   const callback = page.locator(".callback");
   await callback.getByText("out of order").first().waitFor();

@@ -281,7 +281,7 @@ async fn each_fault_is_named_with_what_to_do() {
             no_change,
             nothing,
             "address rtp",
-            "told 0.0.0.0",
+            "advertised address 0.0.0.0",
             "rtp.public_address",
         ),
         (
