@@ -3,8 +3,10 @@
 import csv
 import hashlib
 import io
+import json
 import re
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 from urllib.parse import quote, urlsplit
 
@@ -18,6 +20,9 @@ TRANSIENT = re.compile(
 )
 #: Logs that grow while the test reads.
 LOGS = ("/api/v1/audit", "/api/v1/system/audit", "/api/v1/requests")
+#: Timeline texts are written for people at each request. This maps a release's wording to today's.
+REWORDED = json.loads(Path(__file__).with_name("reworded.json").read_text("utf-8"))
+DISPLAY_TEXT = re.compile(r"/timeline\..*\.(title|reason)\.(en|zh)$")
 #: The list and field that supply each path parameter. Other parameters are resource keys.
 PARAMETERS = {
     "batchId": ("batches", "requestId"),
@@ -69,7 +74,9 @@ def changes(operator: Client, recorded: dict[str, Any]) -> Iterator[str]:
 
 
 def differences(old: Any, new: Any, path: str = "") -> Iterator[str]:
-    """Compares two JSON values. Only added object fields are allowed."""
+    """Compares two JSON values. Only added object fields and listed rewordings are allowed."""
+    if isinstance(old, str) and DISPLAY_TEXT.search(path):
+        old = REWORDED.get(old, old)
     if isinstance(old, dict) and isinstance(new, dict):
         for key, value in old.items():
             if key in new:
