@@ -8,11 +8,13 @@ pub fn is_suffix(text: &str) -> bool {
 /// Whether the text looks like a phone number or its last digits, rather than user data.
 pub fn is_phone_number(text: &str) -> bool {
     let digits: String = text.chars().filter(|c| !matches!(c, ' ' | '-' | '(' | ')')).collect();
-    let is_whole = match (digits.as_bytes(), digits.len()) {
-        ([b'+' | b'0', ..], 8..=17) | ([b'1', ..], 11) | ([b'8', b'6', ..], 13) => true,
-        ([b'4' | b'8', b'0', b'0', ..], 10) => true,
-        _ => false,
-    };
+    let is_whole = matches!(
+        (digits.as_bytes(), digits.len()),
+        ([b'+' | b'0', ..], 8..=17)
+            | ([b'1', ..], 11)
+            | ([b'8', b'6', ..], 13)
+            | ([b'4' | b'8', b'0', b'0', ..], 10)
+    );
     is_suffix(text) || is_whole && digits.bytes().skip(1).all(|byte| byte.is_ascii_digit())
 }
 
