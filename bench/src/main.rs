@@ -4,6 +4,7 @@
 
 mod agents;
 mod bare;
+mod bot;
 mod bridge;
 mod callbacks;
 mod callee;
@@ -63,6 +64,8 @@ enum Program {
     Routing(routing::Routing),
     /// Agents with CTI connections and phones
     Agents(agents::Agents),
+    /// A media stream server that measures the audio that it receives, and speaks
+    Bot(bot::Bot),
 }
 
 fn main() -> ExitCode {
@@ -79,6 +82,7 @@ fn main() -> ExitCode {
         Program::Callers(callers) => callers.run(),
         Program::Routing(routing) => routing.run(),
         Program::Agents(agents) => agents.run(),
+        Program::Bot(bot) => bot.run(),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

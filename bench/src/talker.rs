@@ -29,7 +29,7 @@ const HEADER_LEN: usize = 12;
 const MARK: [u8; 8] = *b"talker01";
 
 /// Arguments of `talker`. Standard input: `talk` begins, `hush` ends, `reset` begins a measurement,
-/// `report` prints its figures, `forget` forgets whom it speaks to.
+/// `report` prints its figures, `forget` forgets whom it speaks to, `pcmu` switches to µ-law.
 #[derive(clap::Args)]
 pub(crate) struct Talker {
     /// Where to listen
@@ -41,6 +41,7 @@ pub(crate) struct Talker {
 #[derive(Default)]
 struct Shared {
     talks: AtomicBool,
+    is_pcmu: AtomicBool,
     stop: AtomicBool,
     sources: Mutex<BTreeSet<SocketAddrV4>>,
     /// Microseconds.
@@ -86,6 +87,7 @@ fn obey(shared: &Shared) -> Result<()> {
         match order.as_str() {
             "talk" => shared.talks.store(true, Ordering::Relaxed),
             "hush" => shared.talks.store(false, Ordering::Relaxed),
+            "pcmu" => shared.is_pcmu.store(true, Ordering::Relaxed),
             "forget" => shared.sources.lock().clear(),
             "reset" => {
                 shared.worst_late.store(0, Ordering::Relaxed);
@@ -158,7 +160,10 @@ fn speak(socket: &UdpSocket, shared: &Shared) {
         let sources: Vec<_> = shared.sources.lock().iter().copied().collect();
         sequences.resize(sources.len(), 0);
         for at in (moment as usize % MOMENTS..sources.len()).step_by(MOMENTS) {
-            let packet = packet(at, sequences[at]);
+            let mut packet = packet(at, sequences[at]);
+            if shared.is_pcmu.load(Ordering::Relaxed) {
+                packet[1] = 0;
+            }
             sequences[at] = sequences[at].wrapping_add(1);
             if socket.send_to(&packet, sources[at]).is_ok() {
                 let mut measured = shared.measured.lock();
@@ -176,20 +181,29 @@ fn packet(stream: usize, sequence: u16) -> [u8; PACKET_LEN] {
     packet[2..4].copy_from_slice(&sequence.to_be_bytes());
     packet[4..8].copy_from_slice(&(u32::from(sequence) * 160).to_be_bytes());
     packet[8..HEADER_LEN].copy_from_slice(&(stream as u32 + 1_000).to_be_bytes());
-    packet[HEADER_LEN..HEADER_LEN + 8].copy_from_slice(&MARK);
-    packet[HEADER_LEN + 8..HEADER_LEN + 16].copy_from_slice(&now_ns().to_be_bytes());
+    stamp(&mut packet[HEADER_LEN..], now_ns());
     packet
+}
+
+/// Writes a time into a payload.
+pub(crate) fn stamp(payload: &mut [u8], at_ns: u64) {
+    payload[..8].copy_from_slice(&MARK);
+    payload[8..16].copy_from_slice(&at_ns.to_be_bytes());
+}
+
+/// The time in a payload, if it has one.
+pub(crate) fn stamp_of(payload: &[u8]) -> Option<u64> {
+    payload.strip_prefix(&MARK)?.first_chunk().copied().map(u64::from_be_bytes)
 }
 
 /// When a packet of ours left; none if it is not one of ours.
 fn left_at(bytes: &[u8]) -> Option<u64> {
-    let payload = bytes.get(HEADER_LEN..)?.strip_prefix(&MARK)?;
-    payload.first_chunk().copied().map(u64::from_be_bytes)
+    stamp_of(bytes.get(HEADER_LEN..)?)
 }
 
 /// By the clock that the kernel stamps arrivals with.
 #[expect(clippy::disallowed_methods, reason = "arrivals are stamped by the wall clock")]
-fn now_ns() -> u64 {
+pub(crate) fn now_ns() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_nanos()).unwrap_or(u64::MAX)
 }

@@ -17,6 +17,7 @@ pub fn kind(kind: &str) -> &'static str {
         "inbound" => t("呼入", "Inbound"),
         "agent" => t("坐席外呼", "Agent call"),
         "queue" => t("队列外呼", "Queue call"),
+        "flow" => t("流程外呼", "Flow call"),
         _ => t("其他", "Other"),
     }
 }

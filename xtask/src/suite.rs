@@ -11,6 +11,9 @@ const SPLIT_BY_MODULE: &[&str] = &["e2e", "engine"];
 /// The suite that needs a browser.
 pub(crate) const CONSOLE: &str = "console";
 
+/// The suite that needs pipecat.
+pub(crate) const PIPECAT: &str = "pipecat";
+
 /// The name of the suite of all unit tests.
 const UNIT: &str = "unit";
 
@@ -48,6 +51,7 @@ const BOTH_DATABASES: &[(&str, &[&str])] = &[
     ("crash_campaign", &[]),
     ("inbound", &["is_recorded", "voicemail", "same_agent", "crash"]),
     ("agents", &["wraps_up", "campaign"]),
+    ("streams", &["outbound"]),
     ("sip_phones", &["restart"]),
 ];
 

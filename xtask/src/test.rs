@@ -4,7 +4,7 @@ use crate::postgres::{self, Server};
 use crate::suite::{self, Suite};
 use crate::tally::Tally;
 use crate::workspace::{Workspace, run};
-use crate::{console, nextest, phonekit, provision, watched};
+use crate::{console, nextest, packages, phonekit, provision, watched};
 use anyhow::{Result, bail};
 use std::time::{Duration, Instant};
 
@@ -50,6 +50,9 @@ impl Test {
         }
         console::build(workspace)?;
         phonekit::build(workspace)?;
+        if suites.iter().any(|suite| suite.name == suite::PIPECAT) {
+            provision::ensure(&[provision::PYTHON])?;
+        }
         if suites.iter().any(|suite| suite.name == suite::CONSOLE) {
             console::provision_journeys(workspace)?;
         }
@@ -104,6 +107,11 @@ impl Test {
         let mut command = nextest::command(workspace, suites)?;
         command.arg("--no-tests=pass").args(&self.filter);
         command.env_remove(postgres::VARIABLE).envs(self.env(server));
+        if suites.iter().any(|suite| suite.name == suite::PIPECAT) {
+            let requirements = workspace.root().join("examples/pipecat/requirements.txt");
+            let environment = packages::python(workspace, &requirements)?;
+            command.env("YUNLING_PIPECAT", environment.join("bin/python"));
+        }
         if server.is_some() {
             // Tests of PostgreSQL alone are ignored on SQLite.
             command.arg("--run-ignored=all");

@@ -10,12 +10,13 @@ use std::path::Path;
 use std::pin::Pin;
 use tokio::io::AsyncRead;
 use tokio::sync::broadcast::Receiver;
-use yunling_domain::centre::Name;
 use yunling_domain::centre::acd::{AgentView, QueueView};
 use yunling_domain::centre::operation::Operation;
+use yunling_domain::centre::{Destination, Name, ivr};
 pub use yunling_domain::conversation::ConversationPhase;
 use yunling_domain::conversation::{AddRefusal, CallStatus, LegOutcome, Party};
 use yunling_domain::event::ConversationEvent;
+use yunling_domain::stream::StreamSpec;
 use yunling_domain::{
     AccountId, ApplicationId, CallId, ConversationId, ErrorCode, IdKind, Micros, RequestId,
 };
@@ -178,6 +179,39 @@ pub enum Command {
     Cancel,
     /// Call a third party.
     AddParty(Box<AdditionSpec>),
+    /// Connect a media stream. The reply waits for the connection.
+    StartStream(Box<StreamRequest>),
+    /// End a media stream, and route the caller of a two-way stream.
+    StopStream(String, Box<ivr::Reply>),
+}
+
+/// A media stream that the API asks for.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StreamRequest {
+    /// The stream's ID.
+    pub id: String,
+    /// What to connect to.
+    pub spec: StreamSpec,
+    /// The limit on a two-way stream.
+    pub max_s: u32,
+    /// Where the caller goes if a two-way stream fails.
+    pub otherwise: Option<Destination>,
+}
+
+/// Why a stream command was refused.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StreamRefusal {
+    /// The call is not answered, or is ending.
+    NotAnswered,
+    /// A two-way stream needs a contact-centre call.
+    NotTwoWay,
+    /// The conversation has its limit of streams.
+    TooMany,
+    /// The conversation has no such stream.
+    Unknown,
+    /// The connection failed, for this reason.
+    Failed(String),
 }
 
 /// The reply to a command that was accepted.
@@ -218,6 +252,8 @@ pub enum CommandError {
     Refused(AddRefusal),
     /// It could be taken in, but it cannot be called now.
     Busy(Busy),
+    /// A stream command was refused.
+    Stream(StreamRefusal),
 }
 
 /// How a live conversation stands.

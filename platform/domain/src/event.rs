@@ -229,6 +229,21 @@ pub enum EventBody {
         /// The cause.
         why: String,
     },
+    /// A media stream was connected.
+    StreamStarted {
+        /// The stream's ID.
+        stream: String,
+        /// Whether the server only listens.
+        listen_only: bool,
+    },
+    /// A media stream ended, or could not be connected.
+    StreamEnded {
+        /// The stream's ID.
+        stream: String,
+        /// The cause, if it failed.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        failure: Option<String>,
+    },
     /// The caller began to wait.
     QueueEntered {
         /// The queue.
@@ -290,6 +305,8 @@ impl EventBody {
             | Self::FlowStep { .. }
             | Self::MenuKey { .. }
             | Self::AskFailed { .. }
+            | Self::StreamStarted { .. }
+            | Self::StreamEnded { .. }
             | Self::QueueEntered { .. }
             | Self::Routed(_)
             | Self::QueueLeft { .. }
@@ -331,6 +348,8 @@ impl EventBody {
             Self::FlowStep { .. } => "flow_step",
             Self::MenuKey { .. } => "menu_key",
             Self::AskFailed { .. } => "ask_failed",
+            Self::StreamStarted { .. } => "stream_started",
+            Self::StreamEnded { .. } => "stream_ended",
             Self::QueueEntered { .. } => "queue_entered",
             Self::Routed(_) => "routed",
             Self::QueueLeft { .. } => "queue_left",

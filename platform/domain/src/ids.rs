@@ -27,6 +27,8 @@ pub enum IdKind {
     Recording,
     /// `EX`: an export of call records, or its schedule. Ours: the document has none.
     Export,
+    /// `MZ`: a media stream.
+    Stream,
 }
 
 impl IdKind {
@@ -38,6 +40,7 @@ impl IdKind {
             Self::Call => "CA",
             Self::Recording => "RE",
             Self::Export => "EX",
+            Self::Stream => "MZ",
         }
     }
 }

@@ -28,6 +28,7 @@ pub mod policy;
 pub mod redact;
 pub mod sip_trace;
 pub mod speech;
+pub mod stream;
 pub mod termination;
 pub mod time;
 pub mod trunk_health;

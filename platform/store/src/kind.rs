@@ -20,12 +20,14 @@ pub enum RequestKind {
     Agent,
     /// A customer dialled into a queue: a call-back, or by request.
     Queue,
+    /// A customer dialled into a flow.
+    Flow,
 }
 
 impl RequestKind {
     /// Whether it is a contact-centre call with a request of its own.
     pub const fn is_contact_centre(self) -> bool {
-        matches!(self, Self::Inbound | Self::Agent | Self::Queue)
+        matches!(self, Self::Inbound | Self::Agent | Self::Queue | Self::Flow)
     }
 
     /// Whether the callee has not asked for the call, so that the account's do-not-call list and its
@@ -33,7 +35,7 @@ impl RequestKind {
     /// click has one of the two waiting for it.
     pub const fn is_unasked(self) -> bool {
         match self {
-            Self::Notice | Self::Batch | Self::Campaign => true,
+            Self::Notice | Self::Batch | Self::Campaign | Self::Flow => true,
             Self::Captcha | Self::Click | Self::Inbound | Self::Agent | Self::Queue => false,
         }
     }
@@ -48,6 +50,7 @@ impl RequestKind {
             Self::Inbound => "inbound",
             Self::Agent => "agent",
             Self::Queue => "queue",
+            Self::Flow => "flow",
             Self::Campaign => "campaign",
         }
     }
@@ -60,6 +63,7 @@ impl RequestKind {
             "click" => Ok(Self::Click),
             "inbound" => Ok(Self::Inbound),
             "agent" => Ok(Self::Agent),
+            "flow" => Ok(Self::Flow),
             "queue" => Ok(Self::Queue),
             "campaign" => Ok(Self::Campaign),
             other => Err(StoreError::Undecodable { table, what: format!("the kind {other:?}") }),

@@ -142,6 +142,7 @@ pub async fn insert(tx: &impl ConnectionTrait, new: &NewRequest) -> Result<(), S
         | RequestKind::Inbound
         | RequestKind::Agent
         | RequestKind::Queue
+        | RequestKind::Flow
         | RequestKind::Campaign => RequestState::Accepted,
     };
     let row = ActiveModel {

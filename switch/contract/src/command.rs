@@ -1,4 +1,6 @@
-use crate::{Codec, LegId, Orphan, Owner, Peer, Prompt, Recording, RecordingId};
+use std::sync::Arc;
+
+use crate::{Codec, LegId, Orphan, Owner, Peer, Prompt, Recording, RecordingId, Tap};
 
 /// What the platform asks of the engine.
 #[derive(Debug, Clone)]
@@ -26,6 +28,13 @@ pub enum Command {
         leg: LegId,
         /// Whom; empty: nobody.
         others: Vec<LegId>,
+    },
+    /// Replace the taps of an answered leg. A tap that speaks is for a leg that hears no other.
+    Tap {
+        /// The leg.
+        leg: LegId,
+        /// Empty: none.
+        taps: Vec<Arc<dyn Tap>>,
     },
     /// Record, or change whom a recording takes down.
     Record(Box<Recording>),
@@ -122,6 +131,7 @@ impl Command {
             Self::Record(recording) => &recording.leg,
             Self::StopPlay { leg, .. }
             | Self::Hear { leg, .. }
+            | Self::Tap { leg, .. }
             | Self::StopRecording { leg, .. }
             | Self::Acknowledge { leg }
             | Self::Ring { leg }

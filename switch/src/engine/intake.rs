@@ -60,6 +60,7 @@ fn take(core: &Arc<Core>, command: Command) {
         }
         Command::StopPlay { leg, play } => hand_over(core, &leg, LegCommand::StopPlay(play)),
         Command::Hear { leg, others } => hand_over(core, &leg, LegCommand::Hear(others)),
+        Command::Tap { leg, taps } => hand_over(core, &leg, LegCommand::Tap(taps)),
         Command::Record(recording) => record(core, *recording),
         Command::StopRecording { owner, leg: _, recording } => {
             core.media.stop_recording(owner, recording);

@@ -36,6 +36,7 @@ pub(crate) type Letter = Box<(Message, Target)>;
 pub(super) enum LegCommand {
     Play(PlayId, Vec<PlayItem>, PlayMode),
     Hear(Vec<LegId>),
+    Tap(Vec<Arc<dyn yunling_switch_contract::Tap>>),
     StopPlay(PlayId),
     AwaitKeys(bool),
     Acknowledge,

@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use yunling_switch_contract::{
-    LegId, MediaFigures, PlayId, PlayItem, PlayMode, Recording, RecordingId,
+    LegId, MediaFigures, PlayId, PlayItem, PlayMode, Recording, RecordingId, Tap,
 };
 
 use super::Agreed;
@@ -36,6 +36,7 @@ pub(super) enum Command {
     Stop(LegKey, PlayId),
     /// Whom to hear, instead of whoever was heard before.
     Hear(LegKey, Vec<LegId>),
+    Tap(LegKey, Vec<Arc<dyn Tap>>),
     /// Whether keys are awaited.
     AwaitKeys(LegKey, bool),
     /// The peer pressed a key by signalling.
@@ -174,6 +175,11 @@ impl MediaLeg {
     /// Whom the leg hears from now on. They must sit on the same shard: have the same owner.
     pub(crate) fn hear(&self, others: Vec<LegId>) {
         self.ask(Command::Hear(self.key, others));
+    }
+
+    /// Replaces the leg's taps.
+    pub(crate) fn tap(&self, taps: Vec<Arc<dyn Tap>>) {
+        self.ask(Command::Tap(self.key, taps));
     }
 
     /// Whether keys are awaited: runs the in-band detector where no telephone-event was

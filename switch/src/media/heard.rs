@@ -65,6 +65,11 @@ impl Heard {
         self.bytes.clear();
     }
 
+    /// Keeps the packets of this reading in any case.
+    pub(super) fn want(&mut self) {
+        self.wanted = true;
+    }
+
     /// Keeps a packet, if anybody wants it; `arrived` is [`Said::arrived`].
     pub(super) fn keep(&mut self, packet: &Packet<'_>, what: What, arrived: u32) {
         if !self.wanted {

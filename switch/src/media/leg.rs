@@ -4,7 +4,9 @@ use std::net::UdpSocket;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use yunling_switch_contract::{Codec, KeySource, LegId, PlayEnd, PlayId, PlayItem, PlayMode};
+use yunling_switch_contract::{
+    Codec, KeySource, LegId, PlayEnd, PlayId, PlayItem, PlayMode, Tap, TapTrack,
+};
 
 use super::events::LegEvents;
 use super::flow::Flow;
@@ -16,6 +18,7 @@ use super::pressed::{KeyPacket, Pressed};
 use super::relay::DATAGRAM_LEN;
 use super::socket::{Inbox, LegSockets, Port};
 use super::srtp::Srtp;
+use super::taps::Taps;
 use super::track::{Now, Track, limited};
 use super::webrtc::WebRtc;
 use super::{Agreed, g711, rtp, wheel};
@@ -46,6 +49,7 @@ pub(super) struct Leg {
     /// Played over what is heard.
     overlay: Option<Playout>,
     keys_awaited: bool,
+    taps: Option<Box<Taps>>,
     /// From the first key on that came by signalling.
     pressed: Option<Box<Pressed>>,
     /// Last, so that the ports are back in the pool when the owner hears of the end.
@@ -62,6 +66,7 @@ impl Leg {
             playout: None,
             overlay: None,
             keys_awaited: false,
+            taps: None,
             pressed: None,
             ending,
         }
@@ -181,6 +186,9 @@ impl Leg {
         if self.playout.is_some() || flow.has_dtmf() {
             return;
         }
+        if let Some(taps) = self.taps.as_mut().filter(|_| !keys_alone) {
+            taps.packets(TapTrack::Outbound, heard);
+        }
         let now = Instant::now();
         let Flow { agreed, sender, hearing, relay, .. } = flow;
         let is_passed = |said: &Said| !keys_alone || said.what == What::Event;
@@ -214,6 +222,10 @@ impl Leg {
     pub(super) fn await_keys(&mut self, on: bool) {
         self.keys_awaited = on;
         self.set_detector();
+    }
+
+    pub(super) fn tap(&mut self, taps: Vec<Arc<dyn Tap>>) {
+        self.taps = Taps::replace(self.taps.take(), taps);
     }
 
     pub(super) fn set_webrtc(&mut self, webrtc: Box<WebRtc>) {
@@ -276,6 +288,9 @@ impl Leg {
             over = (filled == 0).then_some(play);
         }
         let plays = self.playout.is_some() && over.is_none();
+        if let Some(taps) = self.taps.as_mut().filter(|_| !plays && flow.agreed.send) {
+            filled = taps.speak(payload, codec);
+        }
         let mut overlay_over = None;
         let mut mixes = false;
         match background {
@@ -295,6 +310,9 @@ impl Leg {
         if sent_dtmf || (is_supplied && !plays && filled == 0 && !flow.has_dtmf()) {
             // The peer is sent another leg's packets as they come; in a mix, its keys.
         } else if flow.may_send(due.at) {
+            if let Some(taps) = &mut self.taps {
+                taps.sent(payload, codec);
+            }
             let numbers = flow.sender.next(flow.agreed.audio_type(), samples, due.at);
             header.copy_from_slice(&numbers.to_bytes());
             let left = self.sockets.send_rtp(datagram, flow.hearing.peer());
@@ -306,6 +324,9 @@ impl Leg {
             meter.frame(left, lateness);
         } else {
             flow.sender.pass(u32::from(samples));
+        }
+        if let Some(taps) = &mut self.taps {
+            taps.tick(usize::from(samples));
         }
         if let Some(webrtc) = &mut self.sockets.webrtc {
             webrtc.on_time(&self.sockets.rtp, due.at);
@@ -334,10 +355,16 @@ impl Leg {
             inbox.receive(self.socket(port), |_| ());
             return;
         };
+        if self.taps.is_some() {
+            heard.want();
+        }
         self.sockets.receive(port, inbox, flow.agreed.remote, |datagram| match port {
             Port::Rtp => flow.hearing.take(datagram, &flow.agreed, &self.events, heard, meter),
             Port::Rtcp => flow.reports.take(datagram, &flow.sender, meter),
         });
+        if let Some(taps) = &mut self.taps {
+            taps.packets(TapTrack::Inbound, heard);
+        }
     }
 
     /// Tells if the peer has fallen silent for longer than it may.

@@ -9,7 +9,8 @@
 //! Where to look: `shard` is the loop, `wheel` says when each leg's next frame is due, `leg` sends
 //! it, `hearing` and `reports` take what comes to the RTP and the RTCP port. `ties` says who hears
 //! whom: packets of one party alone go through `relay` as they come, several are laid out on their
-//! `track` and mixed, `takes` are the recordings. `rtp`, `rtcp`, `latch`, `reception`, `sender`,
+//! `track` and mixed, `takes` are the recordings, and `taps` copy audio to media streams.
+//! `rtp`, `rtcp`, `latch`, `reception`, `sender`,
 //! `playout`, `telephone_event`, `key_tone`, `goertzel`, `g711`, `relay`, `ties`, `track`, `silence`
 //! and `wheel` are pure.
 //!
@@ -68,6 +69,7 @@ mod silence;
 mod socket;
 mod srtp;
 mod takes;
+mod taps;
 mod telephone_event;
 mod ties;
 mod track;

@@ -255,6 +255,9 @@ impl Shard {
             Command::AwaitKeys(key, on) => {
                 self.attempt(key, |leg| leg.await_keys(on));
             }
+            Command::Tap(key, taps) => {
+                self.attempt(key, |leg| leg.tap(taps));
+            }
             Command::Press(key, pressed) => {
                 self.attempt(key, |leg| leg.press(pressed));
             }

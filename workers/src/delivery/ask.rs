@@ -12,7 +12,7 @@ use super::sender::Sender;
 const MAX_WAIT_MS: u32 = 15_000;
 const MAX_REPLY_BYTES: usize = 32 * 1024;
 
-/// Sends `ask` requests with the signature and address guard of callbacks.
+/// Sends `ask` requests and stream handshakes with the signature and address guard of callbacks.
 #[derive(Debug)]
 pub struct Asker(Result<Sender, String>);
 
@@ -22,6 +22,20 @@ impl Asker {
         let guard =
             Guard::new(app.settings().callbacks.allow.iter().map(|range| range.0).collect());
         Self(Sender::new(guard, MAX_WAIT_MS).map_err(|error| error.to_string()))
+    }
+
+    /// Sends the opening request of a WebSocket, to the `http` or `https` form of its URL.
+    pub async fn upgrade(
+        &self,
+        url: &str,
+        headers: reqwest::header::HeaderMap,
+        id: &str,
+        secrets: &[WebhookSecret],
+        now: Micros,
+    ) -> Result<reqwest::Response, String> {
+        let sender = self.0.as_ref()?;
+        let url = sender.target(url, Some(secrets)).map_err(|(_, why)| why)?;
+        sender.get((url, headers), id, secrets, now).await.map_err(|(_, why)| why)
     }
 
     /// Posts a message, given as ID and body. Returns a 2xx reply's body, or why there is none.

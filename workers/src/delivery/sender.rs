@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use reqwest::header::{ACCEPT, CONTENT_TYPE, HeaderMap, HeaderValue, RETRY_AFTER};
-use reqwest::{Client, Response, redirect};
+use reqwest::{Client, RequestBuilder, Response, redirect};
 use tokio::time::Instant;
 use url::{Host, Url};
 use yunling_app::secrets::WebhookSecret;
@@ -154,20 +154,37 @@ impl Sender {
     pub(super) async fn post(
         &self,
         url: Url,
+        message: (&str, &str),
+        secrets: &[WebhookSecret],
+        now: Micros,
+    ) -> Result<Response, (Outcome, String)> {
+        let request = self.client.post(url).body(message.1.to_owned());
+        self.send_signed(request, message, secrets, now).await
+    }
+
+    /// A GET whose signature covers an empty body.
+    pub(super) async fn get(
+        &self,
+        (url, headers): (Url, HeaderMap),
+        id: &str,
+        secrets: &[WebhookSecret],
+        now: Micros,
+    ) -> Result<Response, (Outcome, String)> {
+        self.send_signed(self.client.get(url).headers(headers), (id, ""), secrets, now).await
+    }
+
+    async fn send_signed(
+        &self,
+        request: RequestBuilder,
         (id, body): (&str, &str),
         secrets: &[WebhookSecret],
         now: Micros,
     ) -> Result<Response, (Outcome, String)> {
-        let request = self
-            .client
-            .post(url)
-            .header("webhook-id", id)
-            .header("webhook-timestamp", now.second())
-            .header(
+        let request =
+            request.header("webhook-id", id).header("webhook-timestamp", now.second()).header(
                 "webhook-signature",
                 signature::sign(secrets, id, now.second(), body.as_bytes()),
-            )
-            .body(body.to_owned());
+            );
         let request = match trace_context::current() {
             Some(traceparent) => request.header(trace_context::HEADER, traceparent),
             None => request,

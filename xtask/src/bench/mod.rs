@@ -20,6 +20,7 @@ mod queue;
 mod relay;
 mod rounds;
 mod search;
+mod streams;
 mod table;
 mod usage;
 mod whole;
@@ -62,6 +63,8 @@ enum Subject {
     Queue(centre::Options),
     /// Agents: the CPU of WebRTC legs, the latency of events, and the memory of idle agents
     Agents(centre::Options),
+    /// Media streams: the delay that the platform adds in each direction
+    Streams(centre::Options),
     /// Clusters: the CPU per call of three nodes against one, and the takeover after `kill -9`
     Cluster(centre::Options),
 }
@@ -142,6 +145,7 @@ impl Bench {
             Subject::Deliveries(callbacks) => callbacks.run(workspace),
             Subject::Queue(options) => options.run(workspace, "queue", queue::measure),
             Subject::Agents(options) => options.run(workspace, "agents", agents::measure),
+            Subject::Streams(options) => options.run(workspace, "streams", streams::measure),
             Subject::Cluster(options) => options.run(workspace, "cluster", cluster::measure),
         }
     }

@@ -107,9 +107,9 @@ fn few(name: &'static str) -> Field {
             "not_connected",
         ],
         "period" => &["today", "yesterday", "7d", "30d"],
-        "callType" => {
-            &["notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue"]
-        }
+        "callType" => &[
+            "notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue", "flow",
+        ],
         "cause" => &["completed", "no-answer", "time-out", "failed"],
         _ => &["0", "1", "2", "3", "4", "5"],
     };

@@ -9,7 +9,7 @@ use crate::part::{Load, Work, form, nothing, toast, unsaved};
 use crate::sheet::{self, Sheet};
 
 /// What a campaign keeps.
-const KEPT: &str = "appid queue contents lang times finishkey repeatkey finishvoice userdata finishedUrl cron inheritedCdrUrl";
+const KEPT: &str = "appid queue flow contents lang times finishkey repeatkey finishvoice userdata finishedUrl cron inheritedCdrUrl";
 
 /// A campaign's definition for a form, in which an inherited URL is left empty.
 pub fn editable(campaign: &Campaign) -> serde_json::Value {

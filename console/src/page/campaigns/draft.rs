@@ -49,7 +49,7 @@ fn settings(id: String, campaign: Load<Campaign>, listed: RwSignal<u32>) -> AnyV
     };
     let inside = move || match edits.get() {
         true => change::view(id.clone(), campaign, saved),
-        false => change::summary(campaign, "name contents queue"),
+        false => change::summary(campaign, "name contents queue flow"),
     };
     view! { <section class="part"><header class="between"><h2>{t("设置", "Settings")}</h2>{toggle}</header>{inside}</section> }
         .into_any()
@@ -85,10 +85,14 @@ fn start_button(id: String, campaign: Load<Campaign>) -> AnyView {
 fn contents(campaign: Load<Campaign>) -> AnyView {
     let said = Memo::new(move |_| campaign.get().and_then(|one| one.definition.contents));
     let queue = move || {
-        let queue = campaign.get()?.definition.queue?;
-        Some(
-            view! { <p>{t("客户接听后转入队列 ", "Answered calls go to the queue ")}<code>{queue}</code></p> },
-        )
+        let definition = campaign.get()?.definition;
+        let (words, name) = match definition.flow {
+            Some(flow) => (t("客户接听后进入流程 ", "Answered calls start in the flow "), flow),
+            None => {
+                (t("客户接听后转入队列 ", "Answered calls go to the queue "), definition.queue?)
+            }
+        };
+        Some(view! { <p>{words}<code>{name}</code></p> })
     };
     let lines = move || {
         let columns = vec![

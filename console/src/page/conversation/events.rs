@@ -44,6 +44,7 @@ fn look(kind: &str) -> (&'static str, &'static str) {
         "routed" => ("busy", "agent"),
         "agent_action" => ("", "agent"),
         "ask_failed" | "routing_stopped" => ("bad", "warn"),
+        "stream_started" | "stream_ended" => ("", "live"),
         "queued" => ("", "clock"),
         "received" | "dialling" | "trying" | "third_party_added" => ("", "phone"),
         "ringing" | "early_audio" => ("busy", "live"),

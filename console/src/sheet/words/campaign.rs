@@ -10,6 +10,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 w("name", "名称", "Name"),
                 w("appid", "应用", "Application").how(How::Of("applications")),
                 w("queue", "转人工队列", "Queue").hint("客户接听后转入该队列，按空闲坐席数控制外呼速度。此时提示音可省略。", "Connects answered calls to this queue, paced by its free agents. The prompt is then optional.").how(How::Of("queues")),
+                w("flow", "进入语音导航", "Flow").hint("客户接听后进入该流程，名单各列成为通话变量。此时无需填写播报内容。", "Starts answered calls in this flow, with the list's columns as variables. Leave the message empty.").how(How::Of("flows")),
                 w("contents", "播报内容", "Message")
                     .hint("按顺序播报。可用 {列名} 引用号码表中的列。", "Played in order. Use {column} to insert a column of the contact list."),
                 w("times", "播放次数", "Play count").hint("1 到 3 次，默认 2 次。", "1 to 3. Default: 2."),

@@ -29,6 +29,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     w("hours", "按工作时间分流", "Business hours"),
                     w("choose", "按条件分流", "Condition"),
                     w("ask", "HTTP 请求", "HTTP request"),
+                    w("stream", "语音机器人（媒体流）", "Voice agent (media stream)"),
                     w("queue", "转人工队列", "Queue"),
                     w("transfer", "转接", "Transfer"),
                     w("voicemail", "留言", "Voicemail"),
@@ -95,6 +96,22 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                 &[
                     w("url", "请求地址", "URL").how(How::Like("https://")),
                     w("wait_s", "响应超时（秒）", "Timeout (seconds)"),
+                    w("next", "允许的下一步", "Allowed next steps").how(How::Steps),
+                    OTHERWISE,
+                ]
+            }
+        }
+        "StreamStepDocument" => {
+            const {
+                &[
+                    w("url", "WebSocket 地址", "WebSocket URL").how(How::Like("wss://")),
+                    w("listen_only", "仅监听", "Listen only").hint(
+                        "连接后流程立即继续，服务器旁听双方直到通话结束。",
+                        "The flow continues at once, and the server hears both sides until the call ends.",
+                    ),
+                    w("parameters", "自定义参数", "Custom parameters"),
+                    w("wait_s", "连接超时（秒）", "Connection timeout (seconds)"),
+                    w("max_s", "最大时长（秒）", "Max duration (seconds)"),
                     w("next", "允许的下一步", "Allowed next steps").how(How::Steps),
                     OTHERWISE,
                 ]

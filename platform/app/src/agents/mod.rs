@@ -1,5 +1,6 @@
 //! Agents at work: their sessions, operations and live state, and calls dialled into queues.
 
+pub mod flow_calls;
 mod operate;
 pub mod queue_calls;
 pub mod session;

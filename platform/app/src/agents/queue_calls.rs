@@ -14,13 +14,45 @@ use super::centre;
 use crate::auth::{Dial, ReadCalls};
 use crate::click_to_call::submit::gate;
 use crate::compliance::{callee_caps, number_privacy};
-use crate::config::directory::Account;
+use crate::config::directory::{Account, Application};
 use crate::requests::idempotency::{Idempotency, Once, Repeatable};
 use crate::{App, AppError, Granted};
 
 /// The most customers of one queue that wait to be dialled.
 const MAX_PENDING: usize = 10_000;
 const RETRY_S: u32 = 60;
+
+/// The fields that queue calls and flow calls share.
+pub(super) struct Dialling<'a> {
+    pub(super) application: &'a Application,
+    pub(super) to: Number,
+    pub(super) from: Option<Number>,
+    pub(super) caller_id_pool: Option<String>,
+}
+
+impl<'a> Dialling<'a> {
+    pub(super) fn read(account: &'a Account, params: Params<'_>) -> Result<Self, AppError> {
+        let id = ApplicationId::new(params.required("appSid", 64)?);
+        let application = account.applications.get(&id).ok_or_else(|| {
+            AppError::field(error_code::UNKNOWN_APPLICATION, "appSid", "application not found")
+        })?;
+        let number = |field: &str, text: String| {
+            Number::parse_dialable(&text)
+                .map_err(|error| AppError::field(error_code::BAD_NUMBER, field, error.to_string()))
+        };
+        let to = number("to", params.required("to", 64)?)?;
+        let from = params.text("from", 64)?.map(|text| number("from", text)).transpose()?;
+        let caller_id_pool = params.text("fromPool", 64)?;
+        if caller_id_pool.as_ref().is_some_and(|pool| !account.caller_id_pools.contains_key(pool)) {
+            return Err(unknown("fromPool"));
+        }
+        Ok(Self { application, to, from, caller_id_pool })
+    }
+}
+
+pub(super) fn unknown(field: &str) -> AppError {
+    AppError::field(error_code::UNKNOWN_REFERENCE, field, "does not exist in this account")
+}
 
 /// Validates and stores a call, and returns the ID that its conversation will have.
 pub async fn submit(
@@ -37,28 +69,12 @@ pub async fn submit(
     let (directory, now) = (app.directory(), app.clock().now());
     let account =
         directory.account(caller.account()).ok_or_else(|| AppError::new(error_code::NOT_FOUND))?;
-    let application = account.applications.get(&ApplicationId::new(params.required("appSid", 64)?));
-    let application = application.ok_or_else(|| {
-        AppError::field(error_code::UNKNOWN_APPLICATION, "appSid", "application not found")
-    })?;
-    let unknown = |field: &str| {
-        AppError::field(error_code::UNKNOWN_REFERENCE, field, "does not exist in this account")
-    };
+    let Dialling { application, to, from, caller_id_pool } = Dialling::read(account, params)?;
     let (queue, _) = account
         .routing
         .queues
         .get_key_value(params.required("queue", 64)?.as_str())
         .ok_or_else(|| unknown("queue"))?;
-    let number = |field: &str, text: String| {
-        Number::parse_dialable(&text)
-            .map_err(|error| AppError::field(error_code::BAD_NUMBER, field, error.to_string()))
-    };
-    let to = number("to", params.required("to", 64)?)?;
-    let from = params.text("from", 64)?.map(|text| number("from", text)).transpose()?;
-    let caller_id_pool = params.text("fromPool", 64)?;
-    if caller_id_pool.as_ref().is_some_and(|pool| !account.caller_id_pools.contains_key(pool)) {
-        return Err(unknown("fromPool"));
-    }
     gate::ask(app, application, ("to", &to), ("from", from.as_ref()), now)?;
     if let Some((code, rule)) = refusal(app, account, &to).await? {
         return Err(AppError::field(code, "to", rule.en()));

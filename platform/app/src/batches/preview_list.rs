@@ -14,6 +14,7 @@ pub async fn preview_list(app: &App, file: ListFile) -> Result<(Preview, String)
     let limit = usize::try_from(app.settings().calls.batch_max_numbers).unwrap_or(usize::MAX);
     let reading = background::run(move || {
         let no_message = CampaignContents {
+            keeps_columns: false,
             contents: Vec::new(),
             times: 1,
             finish_key: None,

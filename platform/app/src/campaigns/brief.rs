@@ -3,6 +3,7 @@
 //! that wait for a line too.
 
 use super::feed::apply_hours;
+use crate::agents::flow_calls::{FlowSpec, has_flow};
 use crate::{App, AppError};
 use serde_json::Value;
 use yunling_domain::Lang;
@@ -32,6 +33,13 @@ pub enum Brief {
         greeting: Vec<(Content, Lang)>,
         /// The list row's values.
         variables: Variables,
+        /// The row's `userdata`, or else the campaign's.
+        user_data: Option<String>,
+    },
+    /// The customer starts in a flow.
+    Flow {
+        /// The flow and the list row's values.
+        spec: FlowSpec,
         /// The row's `userdata`, or else the campaign's.
         user_data: Option<String>,
     },
@@ -68,9 +76,10 @@ pub async fn run(app: &App, attempt: &NewAttempt, spec: Value) -> Result<Brief, 
     if rests(app, attempt, &found.rules.lines).await? {
         return Ok(Brief::Withhold(Rule::CallerIdsRest.name()));
     }
-    let queue = found.rules.queue.clone();
+    let (queue, flow) = (found.rules.queue.clone(), found.rules.flow.clone());
     if !is_in_hours(app, attempt, found.rules)
         || queue.as_ref().is_some_and(|queue| !is_open(app, attempt, queue))
+        || flow.as_ref().is_some_and(|flow| !has_flow(app, &attempt.account, flow))
     {
         return Ok(Brief::Withhold(Rule::CallingWindow.name()));
     }
@@ -81,11 +90,18 @@ pub async fn run(app: &App, attempt: &NewAttempt, spec: Value) -> Result<Brief, 
     let spec = contents
         .fill(&variables)
         .map_err(|error| AppError::new(UNSPEAKABLE).with_detail(error.to_string()))?;
-    let Some(queue) = queue else { return Ok(Brief::Say(spec)) };
+    if queue.is_none() && flow.is_none() {
+        return Ok(Brief::Say(spec));
+    }
     let request =
         requests::get(app.store().reader(), &attempt.account, &attempt.request_id).await?;
     let user_data = found.userdata.or_else(|| request?.accepted.userdata);
-    Ok(Brief::Queue { queue, greeting: spec.contents, variables, user_data })
+    Ok(match (queue, flow) {
+        (Some(queue), _) => Brief::Queue { queue, greeting: spec.contents, variables, user_data },
+        (None, flow) => {
+            Brief::Flow { spec: FlowSpec { flow: flow.unwrap_or_default(), variables }, user_data }
+        }
+    })
 }
 
 /// The queue may have closed or been deleted while the call waited for a line.

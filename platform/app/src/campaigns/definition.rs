@@ -36,6 +36,8 @@ pub struct Definition {
     pub contents: Vec<ItemText>,
     /// The queue that customers join; the contents are then an optional greeting.
     pub queue: Option<String>,
+    /// The flow that customers start in, instead of contents.
+    pub flow: Option<String>,
     /// The language of contents that name none.
     pub lang: Option<String>,
     /// How often it is said, 1 to 3.
@@ -181,7 +183,8 @@ fn contents(
     definition: &Definition,
     application: &Application,
 ) -> Result<CampaignContents, AppError> {
-    if definition.contents.is_empty() && queue_name(definition).is_none() {
+    let keeps_columns = given(definition.flow.as_deref()).is_some();
+    if definition.contents.is_empty() && queue_name(definition).is_none() && !keeps_columns {
         return Err(missing("contents"));
     }
     if definition.contents.len() > MAX_CONTENTS {
@@ -209,6 +212,7 @@ fn contents(
     let finish_voice = definition.finishvoice.as_deref().map(str::trim);
     let contents = CampaignContents {
         contents: items.collect::<Result<_, AppError>>()?,
+        keeps_columns,
         times,
         finish_key: read_option("finishkey", definition.finishkey.as_deref())?,
         repeat_key: read_option("repeatkey", definition.repeatkey.as_deref())?,
@@ -273,6 +277,7 @@ fn rules(
         caps: definition.caps,
         lines: lines(account, application, definition)?,
         has_key,
+        flow: flow(account, definition)?,
         queue: queue(account, definition)?,
     })
 }
@@ -365,7 +370,29 @@ fn caller_ids(application: &Application, texts: &[String]) -> Result<Vec<String>
 }
 
 fn queue_name(definition: &Definition) -> Option<&str> {
-    definition.queue.as_deref().map(str::trim).filter(|name| !name.is_empty())
+    given(definition.queue.as_deref())
+}
+
+fn given(text: Option<&str>) -> Option<&str> {
+    text.map(str::trim).filter(|text| !text.is_empty())
+}
+
+fn flow(account: &Account, definition: &Definition) -> Result<Option<Name>, AppError> {
+    let Some(name) = given(definition.flow.as_deref()) else { return Ok(None) };
+    if !account.routing.flows.contains_key(name) {
+        return Err(bad("flow", "flow not found"));
+    }
+    let others = [
+        ("contents", !definition.contents.is_empty()),
+        ("queue", queue_name(definition).is_some()),
+        ("finishkey", given(definition.finishkey.as_deref()).is_some()),
+        ("repeatkey", given(definition.repeatkey.as_deref()).is_some()),
+        ("finishvoice", given(definition.finishvoice.as_deref()).is_some()),
+    ];
+    match others.into_iter().find(|(_, is_given)| *is_given) {
+        Some((field, _)) => Err(bad(field, "not allowed with flow: use a step of the flow")),
+        None => Ok(Some(name.into())),
+    }
 }
 
 fn queue(account: &Account, definition: &Definition) -> Result<Option<Name>, AppError> {

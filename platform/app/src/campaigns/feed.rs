@@ -370,11 +370,8 @@ fn attempt(
         deadline_at: until,
         rule: Some(CALLED_RULE.to_owned()),
         created_at: now,
-        info: campaign
-            .rules
-            .queue
-            .clone()
-            .map(|queue| LegInfo { queue: Some(queue), ..LegInfo::customer(false) }),
+        info: (campaign.rules.queue.is_some() || campaign.rules.flow.is_some())
+            .then(|| LegInfo { queue: campaign.rules.queue.clone(), ..LegInfo::customer(false) }),
     }
 }
 

@@ -6,13 +6,18 @@ use yunling_store::campaigns::platform_side::live;
 use yunling_store::{ConnectionTrait, StoreError, attempts};
 
 use crate::App;
+use crate::agents::flow_calls::has_flow;
 
-/// How many more customers the campaign may dial now. Unlimited if it has no queue.
+/// How many more customers the campaign may dial now. Unlimited if it has no queue, and none while
+/// its flow is missing.
 pub(super) async fn room(
     app: &App,
     connection: &impl ConnectionTrait,
     campaign: &Campaign,
 ) -> Result<usize, StoreError> {
+    if campaign.rules.flow.as_ref().is_some_and(|flow| !has_flow(app, &campaign.account, flow)) {
+        return Ok(0);
+    }
     let Some(queue) = &campaign.rules.queue else { return Ok(usize::MAX) };
     let spare_agents = || {
         let centre = app.centre().filter(|centre| centre.runs(&campaign.account));

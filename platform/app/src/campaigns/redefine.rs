@@ -111,6 +111,7 @@ fn unlike(stands: &CampaignView, wanted: &Checked) -> Option<&'static str> {
     let cron = wanted.cron.clone().map(String::from);
     let fields = [
         ("queue", stands.progress.campaign.rules.queue == wanted.rules.queue),
+        ("flow", stands.progress.campaign.rules.flow == wanted.rules.flow),
         ("contents", said.contents == says.contents),
         ("times", said.times == says.times),
         ("finishkey", said.finish_key == says.finish_key),

@@ -99,7 +99,11 @@ pub async fn these(
 fn sent_as(row: &Cdr) -> String {
     match row.kind {
         RequestKind::Campaign if row.bye_type.is_some() => format!("msg_{}", row.conversation_id),
-        RequestKind::Click | RequestKind::Inbound | RequestKind::Agent | RequestKind::Queue => {
+        RequestKind::Click
+        | RequestKind::Inbound
+        | RequestKind::Agent
+        | RequestKind::Queue
+        | RequestKind::Flow => {
             format!("msg_{}", row.conversation_id)
         }
         RequestKind::Notice | RequestKind::Captcha | RequestKind::Batch | RequestKind::Campaign => {

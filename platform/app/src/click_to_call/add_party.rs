@@ -82,5 +82,6 @@ fn refused(refusal: CommandError) -> AppError {
         CommandError::Refused(AddRefusal::AlreadyThree) => AppError::new(ALREADY_THREE),
         CommandError::Refused(AddRefusal::Ended) => AppError::new(CONVERSATION_ENDED),
         CommandError::Busy(busy) => gate::busy(busy),
+        CommandError::Stream(_) => AppError::new(INTERNAL),
     }
 }

@@ -92,7 +92,7 @@ pub(crate) async fn past(
     since: Micros,
 ) -> Result<HashMap<String, Vec<PastCall>>, StoreError> {
     let mut past = past_calls(connection, account, callees, since).await?;
-    let others = [RequestKind::Notice, RequestKind::Batch, RequestKind::Queue];
+    let others = [RequestKind::Notice, RequestKind::Batch, RequestKind::Queue, RequestKind::Flow];
     // In this order: a call that ends between the two reads is in both, and never in neither.
     let live = attempts::under_way_to(connection, account, callees, &others).await?;
     let over = calls::dialled_to(connection, account, callees, &others, since).await?;
@@ -119,7 +119,7 @@ impl CapCheck {
     /// Nothing where no cap holds: the account has none, the callee asks for the call, or a campaign
     /// has counted it when it was sent out.
     pub fn of(account: &Account, kind: RequestKind, to: &Number) -> Option<Self> {
-        let holds = matches!(kind, RequestKind::Notice | RequestKind::Batch);
+        let holds = matches!(kind, RequestKind::Notice | RequestKind::Batch | RequestKind::Flow);
         (holds && !account.callee_caps.is_none()).then(|| Self {
             account: account.id.clone(),
             caps: account.callee_caps,

@@ -9,6 +9,7 @@ mod hang_up;
 pub mod live;
 pub mod sip_trace;
 pub mod status_callbacks;
+pub mod streams;
 pub mod timeline;
 
 pub use finish::finish;

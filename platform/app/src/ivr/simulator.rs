@@ -60,6 +60,7 @@ pub struct Event {
 enum State {
     Keys,
     Ask(String),
+    Stream(String),
     Queue(Arc<Queue>),
     Transfer(String),
     Voicemail,
@@ -110,6 +111,7 @@ pub(super) fn run(
     let (state, target) = match state {
         State::Keys => ("keys", None),
         State::Ask(url) => ("ask", Some(url)),
+        State::Stream(url) => ("stream", Some(url)),
         State::Queue(queue) => ("queue", Some(queue.name.to_string())),
         State::Transfer(to) => ("transfer", Some(to)),
         State::Voicemail => ("voicemail", None),
@@ -132,7 +134,11 @@ impl Simulator {
                 self.log("timeout", None);
                 self.feed(ivr::Input::Timeout);
             }
-            (State::Ask(_), _, Some(reply), _) => {
+            (State::Stream(_), .., Some("error")) => {
+                self.log("stream_failed", None);
+                self.feed(ivr::Input::Failed);
+            }
+            (State::Ask(_) | State::Stream(_), _, Some(reply), _) => {
                 self.feed(ivr::Input::Reply(Reply::parse(reply.to_string().as_bytes())))
             }
             (State::Ask(_), .., Some("error")) => {
@@ -156,6 +162,7 @@ impl Simulator {
                 let expected = match state {
                     State::Keys | State::Voicemail => "keys or timeout",
                     State::Ask(_) => "reply, keys or fail: error",
+                    State::Stream(_) => "reply or fail: error",
                     State::Queue(_) => "fail: full, late or nobody",
                     State::Transfer(_) => "fail: no_answer",
                     State::Ended => "no more input, because the call ended",
@@ -218,6 +225,14 @@ impl Simulator {
             Action::Ask { url, .. } => {
                 self.log("ask", Some(url.clone()));
                 self.state = State::Ask(url);
+            }
+            Action::Stream { spec, .. } => {
+                self.log("stream", Some(spec.url.clone()));
+                self.state = State::Stream(spec.url);
+            }
+            Action::HandOver(to) => {
+                self.ivr = None;
+                self.go(&to);
             }
             Action::Queue { queue, .. } => self.go(&Destination::Queue(queue)),
             Action::Transfer { to, .. } => self.go(&to),

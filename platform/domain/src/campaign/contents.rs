@@ -39,6 +39,9 @@ pub struct CampaignContents {
     /// As of a notice.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub finish_voice: Option<String>,
+    /// Whether every column of the list becomes a call variable, for a flow.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_columns: bool,
 }
 
 /// Contents that cannot be made for a row, or at all: fault of the client.
@@ -190,6 +193,7 @@ mod tests {
             lang: Lang::Zh,
         });
         CampaignContents {
+            keeps_columns: false,
             contents: contents.collect(),
             times: 1,
             finish_key: None,

@@ -89,6 +89,7 @@ fn rules() -> Rules {
         },
         has_key: true,
         queue: None,
+        flow: None,
     }
 }
 

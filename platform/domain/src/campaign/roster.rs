@@ -7,6 +7,7 @@ use std::iter::{once, repeat_n};
 use super::contents::{CampaignContents, Variables};
 use super::split_amount::SplitAmount;
 use crate::Number;
+use crate::centre::reply::{MAX_NAME_BYTES, MAX_VALUE_BYTES, MAX_VARIABLES};
 use crate::contents::Content;
 use crate::csv::{
     Column, ColumnRole, CsvError, Record, Records, is_number, number_column, phone_number,
@@ -100,6 +101,8 @@ pub struct Columns {
     area: Option<usize>,
     /// Where the places of the contents are.
     places: Vec<(String, usize)>,
+    /// Further columns that become variables. Their cells may be empty.
+    kept: Vec<(String, usize)>,
     /// All but [`REJECTED_HEADS`].
     own: Vec<usize>,
     count: usize,
@@ -132,8 +135,17 @@ impl Columns {
             // Exact: a column `Area` more often holds a region than an area code.
             area: names.iter().position(|name| name == AREA_HEAD),
             places: places.collect::<Result<_, _>>()?,
+            kept: Vec::new(),
             count: names.len(),
         })
+    }
+
+    /// Keeps the columns that have a name and no other use, up to the limit of variables.
+    fn keep_others(&mut self, head: &Record) {
+        let others = self.own.iter().filter(|column| self.role(**column) == ColumnRole::Ignored);
+        let named = others.map(|column| (head.fields[*column].trim().to_owned(), *column));
+        let usable = named.filter(|(name, _)| (1..=MAX_NAME_BYTES).contains(&name.len()));
+        self.kept = usable.take(MAX_VARIABLES).collect();
     }
 
     /// Trailing empty fields are ignored.
@@ -144,7 +156,7 @@ impl Columns {
     fn role(&self, column: usize) -> ColumnRole {
         if column == self.number {
             ColumnRole::Number
-        } else if self.places.iter().any(|(_, place)| *place == column) {
+        } else if self.places.iter().chain(&self.kept).any(|(_, place)| *place == column) {
             ColumnRole::Content
         } else if self.userdata == Some(column) {
             ColumnRole::Userdata
@@ -194,13 +206,19 @@ impl Columns {
             column.map(field).filter(|text| !text.is_empty()).map(str::to_owned)
         };
         let number = phone_number(field(self.number)).map_err(|error| error.to_string())?;
-        let variables: Variables = self
+        let mut variables: Variables = self
             .places
             .iter()
             .map(|(place, column)| (place.clone(), field(*column).to_owned()))
             .collect();
         if let Some((name, _)) = variables.iter().find(|(_, text)| text.is_empty()) {
             return Err(format!("{name}: the value is empty"));
+        }
+        for (name, column) in &self.kept {
+            if field(*column).len() > MAX_VALUE_BYTES {
+                return Err(format!("{name}: expected at most {MAX_VALUE_BYTES} bytes"));
+            }
+            variables.insert(name.clone(), field(*column).to_owned());
         }
         if holds_nul(fields) {
             return Err("a field contains NUL".to_owned());
@@ -310,7 +328,10 @@ pub fn read(
     let mut records = records.filter(|record| !record.as_ref().is_ok_and(is_blank));
     let (head, first_rows) = header(&mut records)?;
     // Contents whose places cannot be read were refused when the campaign was made.
-    let columns = Columns::of(&head, &contents.places().unwrap_or_default())?;
+    let mut columns = Columns::of(&head, &contents.places().unwrap_or_default())?;
+    if contents.keeps_columns {
+        columns.keep_others(&head);
+    }
     let mut roster = Roster {
         head: columns.row(&head.fields),
         columns: columns.described(&head),
@@ -358,6 +379,7 @@ mod tests {
             lang: Lang::Zh,
         };
         CampaignContents {
+            keeps_columns: false,
             contents: vec![item("voice", "{greeting}.wav"), item("money", "{金额}")],
             times: 1,
             finish_key: None,

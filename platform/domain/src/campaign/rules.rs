@@ -35,6 +35,9 @@ pub struct Rules {
     /// The queue that customers join after they answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub queue: Option<Name>,
+    /// The flow that customers start in after they answer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub flow: Option<Name>,
 }
 
 /// Rules that are not taken: fault of the client.
@@ -177,6 +180,7 @@ pub(super) mod tests {
             },
             has_key: false,
             queue: None,
+            flow: None,
         }
     }
 

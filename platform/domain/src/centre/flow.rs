@@ -7,7 +7,9 @@ use serde::Deserialize;
 
 use super::config::or;
 use crate::ApplicationId;
+use crate::campaign::Variables;
 use crate::centre::{Destination, Name, Say, Skills};
+use crate::stream::{CONNECT_S, MAX_S};
 
 #[derive(Debug, Clone, Deserialize)]
 pub struct Flow {
@@ -68,6 +70,19 @@ pub enum Step {
         url: String,
         #[serde(default = "or::<5>")]
         wait_s: u32,
+        next: Vec<Name>,
+        otherwise: Name,
+    },
+    Stream {
+        url: String,
+        #[serde(default)]
+        listen_only: bool,
+        #[serde(default)]
+        parameters: Variables,
+        #[serde(default = "or::<CONNECT_S>")]
+        wait_s: u32,
+        #[serde(default = "or::<MAX_S>")]
+        max_s: u32,
         next: Vec<Name>,
         otherwise: Name,
     },

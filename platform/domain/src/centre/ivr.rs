@@ -4,20 +4,19 @@
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
-use serde_json::{Map, Value};
-
+use super::reply::MAX_VARIABLES;
+pub use super::reply::Reply;
 use crate::Micros;
 use crate::campaign::{ContentTemplate, Variables};
-use crate::centre::operation::Params;
 use crate::centre::{Destination, Flow, Name, Opening, Prompt, Routing, Say, Skills, Step};
 use crate::event::EventBody;
+use crate::stream::StreamSpec;
 
 /// A call ends after this many destinations without a key or a wait.
 pub const MAX_HOPS: u32 = 20;
+/// Why a reply's `to` was not followed.
+pub const UNKNOWN_DESTINATION: &str = "to: no such queue, flow or agent";
 const MAX_TYPE_AHEAD: usize = 32;
-const MAX_VARIABLES: usize = 64;
-const MAX_NAME_BYTES: usize = 64;
-const MAX_VALUE_BYTES: usize = 256;
 
 /// What happened since the last [`Action`].
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -28,7 +27,7 @@ pub enum Input {
     Timeout,
     /// The back end's reply, or why there is none.
     Reply(Result<Reply, String>),
-    /// The queue gave the caller up, or the transfer was not answered.
+    /// The queue gave the caller up, the transfer was not answered, or the stream broke.
     Failed,
 }
 
@@ -44,6 +43,11 @@ pub enum Action {
         url: String,
         wait_s: u32,
     },
+    /// Connect, and reply when a listener has connected or a two-way stream has ended.
+    Stream {
+        spec: StreamSpec,
+        max_s: u32,
+    },
     Queue {
         queue: Name,
         priority: u32,
@@ -53,66 +57,13 @@ pub enum Action {
         to: Destination,
         ring_s: u32,
     },
+    /// Leave the flow for the destination that a voice agent chose.
+    HandOver(Destination),
     /// Play the tone and record until `#` or the timeout.
     Record {
         max_s: u32,
     },
     HangUp,
-}
-
-/// A back end's reply to an `ask` step, or to a call that it steers.
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Reply {
-    pub next: Option<Name>,
-    pub to: Option<Destination>,
-    pub keep: Variables,
-}
-
-impl Reply {
-    /// Reads a reply body. `null`, `""` and `[]` mean absent, as serialisers write them.
-    ///
-    /// # Errors
-    /// Names the field and the cause.
-    pub fn parse(body: &[u8]) -> Result<Self, String> {
-        let body = body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body).trim_ascii();
-        if body.is_empty() {
-            return Ok(Self::default());
-        }
-        let fields: Map<String, Value> =
-            serde_json::from_slice(body).map_err(|_| "expected a JSON object in UTF-8")?;
-        let object = |name: &str| match fields.get(name) {
-            None | Some(Value::Null) => Ok(Map::new()),
-            Some(Value::String(text)) if text.is_empty() => Ok(Map::new()),
-            Some(Value::Array(items)) if items.is_empty() => Ok(Map::new()),
-            Some(Value::Object(inner)) => Ok(inner.clone()),
-            Some(_) => Err(format!("{name}: expected an object")),
-        };
-        let (kept, mut keep) = (object("keep")?, Variables::new());
-        for name in kept.keys() {
-            if name.len() > MAX_NAME_BYTES || keep.len() == MAX_VARIABLES {
-                return Err(format!(
-                    "keep: expected at most {MAX_VARIABLES} names of up to {MAX_NAME_BYTES} bytes"
-                ));
-            }
-            if name.contains('\0') {
-                return Err("keep: a name must not contain NUL".to_owned());
-            }
-            let value = Params(&kept)
-                .text(name, MAX_VALUE_BYTES)
-                .map_err(|error| format!("keep.{error}"))?;
-            keep.insert(name.clone(), value.unwrap_or_default());
-        }
-        Ok(Self {
-            next: Params(&fields)
-                .text("next", MAX_NAME_BYTES)
-                .map_err(|error| error.to_string())?
-                .map(Name::from),
-            to: Params(&object("to")?)
-                .destination("agent")
-                .map_err(|error| format!("to.{error}"))?,
-            keep,
-        })
-    }
 }
 
 /// What a call carries from one flow to the next.
@@ -211,7 +162,10 @@ impl Ivr {
         let flow = Arc::clone(&self.flow);
         let next = match (flow.steps.get(&self.step)?, input) {
             (Step::Play { next, .. }, Input::Played) => Some(next),
-            (Step::Play { .. } | Step::Ask { .. }, Input::Key(key)) => {
+            (
+                Step::Play { .. } | Step::Ask { .. } | Step::Stream { listen_only: true, .. },
+                Input::Key(key),
+            ) => {
                 if context.type_ahead.len() < MAX_TYPE_AHEAD {
                     context.type_ahead.push_back(key);
                 }
@@ -271,7 +225,22 @@ impl Ivr {
                 context.variables.insert(keep_as.clone(), digits);
                 Some(next)
             }
-            (Step::Ask { next, otherwise, .. }, Input::Reply(reply)) => {
+            (Step::Stream { otherwise, .. }, Input::Failed | Input::Timeout) => Some(otherwise),
+            (Step::Stream { .. }, Input::Reply(Ok(Reply { to: Some(to), keep, .. })))
+                if context.routing.has(&to) =>
+            {
+                context.keep(keep);
+                return Some(Action::HandOver(to));
+            }
+            (Step::Stream { otherwise, .. }, Input::Reply(Ok(Reply { to: Some(_), keep, .. }))) => {
+                context.keep(keep);
+                context.events.push(EventBody::AskFailed { why: UNKNOWN_DESTINATION.to_owned() });
+                Some(otherwise)
+            }
+            (
+                Step::Ask { next, otherwise, .. } | Step::Stream { next, otherwise, .. },
+                Input::Reply(reply),
+            ) => {
                 let chosen = reply.and_then(|reply| {
                     let step = next
                         .iter()
@@ -356,6 +325,18 @@ impl Ivr {
                 }
                 Step::Ask { url, wait_s, .. } => {
                     return Action::Ask { url: url.clone(), wait_s: *wait_s };
+                }
+                Step::Stream { url, listen_only, parameters, wait_s, max_s, .. } => {
+                    if !listen_only {
+                        context.type_ahead.clear();
+                    }
+                    let spec = StreamSpec {
+                        url: url.clone(),
+                        listen_only: *listen_only,
+                        parameters: parameters.clone(),
+                        wait_s: *wait_s,
+                    };
+                    return Action::Stream { spec, max_s: *max_s };
                 }
                 Step::Queue { queue, priority, skills, .. } => {
                     context.type_ahead.clear();

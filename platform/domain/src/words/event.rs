@@ -53,6 +53,19 @@ pub fn title(body: &EventBody) -> Words {
             format!("业务系统请求失败：{}", Words::of_message(why).zh),
             format!("back-end request failed: {why}"),
         ),
+        EventBody::StreamStarted { listen_only: true, .. } => {
+            Words::new("媒体流已连接（仅监听）", "media stream connected (listen-only)")
+        }
+        EventBody::StreamStarted { listen_only: false, .. } => {
+            Words::new("媒体流已连接（双向）", "media stream connected (two-way)")
+        }
+        EventBody::StreamEnded { failure: None, .. } => {
+            Words::new("媒体流已结束", "media stream ended")
+        }
+        EventBody::StreamEnded { failure: Some(why), .. } => Words::new(
+            format!("媒体流失败：{}", Words::of_message(why).zh),
+            format!("media stream failed: {why}"),
+        ),
         EventBody::QueueEntered { queue, priority } => Words::new(
             format!("进入队列 {queue}，优先级 {priority}"),
             format!("entered queue {queue} with priority {priority}"),
@@ -185,7 +198,10 @@ pub const fn sign(body: &EventBody) -> char {
         | EventBody::QueueEntered { .. }
         | EventBody::QueueLeft { .. }
         | EventBody::Routed(_) => '·',
-        EventBody::AskFailed { .. } | EventBody::RoutingStopped => '✗',
+        EventBody::StreamStarted { .. } | EventBody::StreamEnded { failure: None, .. } => '⇄',
+        EventBody::AskFailed { .. } | EventBody::StreamEnded { .. } | EventBody::RoutingStopped => {
+            '✗'
+        }
         EventBody::PlayStarted { .. }
         | EventBody::PlayFinished { .. }
         | EventBody::VoiceStarted { .. }

@@ -95,6 +95,8 @@ pub(super) enum CallType {
     Agent,
     /// A call-back or API call that dials a customer into a queue.
     Queue,
+    /// An API call that dials a customer into a flow.
+    Flow,
 }
 
 /// Why a leg ended.
@@ -122,6 +124,7 @@ impl CallType {
             Self::Inbound => RequestKind::Inbound,
             Self::Agent => RequestKind::Agent,
             Self::Queue => RequestKind::Queue,
+            Self::Flow => RequestKind::Flow,
         }
     }
 }

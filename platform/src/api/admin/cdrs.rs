@@ -44,7 +44,7 @@ struct CallDetailRecord {
     /// Who or what ended a click-to-call conversation.
     ended_by: String,
     hangup_reason: String,
-    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
     call_type: String,
     request_id: String,
     /// `0` if the callee answered, otherwise `1`.

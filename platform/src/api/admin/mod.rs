@@ -74,6 +74,7 @@ pub(super) fn operations() -> impl OpenApi {
         (audit::AuditApi, requests::RequestsApi),
         (media::MediaApi, flows::FlowsApi, voicemails::VoicemailsApi, reports::ReportsApi),
         (agents::AgentsApi, agents::queue_calls::QueueCallsApi),
+        (agents::flow_calls::FlowCallsApi, agents::streams::StreamsApi),
         (system::SystemApi, jobs::JobsApi),
         (sessions::SessionsApi, me::MeApi, my_secrets::MySecretsApi, oidc::OidcApi::default()),
         (users::UsersApi, invitations::InvitationsApi, password_resets::PasswordResetsApi),

@@ -102,7 +102,7 @@ struct FailingReceiver {
 #[oai(rename_all = "camelCase")]
 struct FailedConversation {
     conversation_id: String,
-    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
     kind: String,
     application_sid: String,
     /// The number that was not reached.

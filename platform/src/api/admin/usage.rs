@@ -67,7 +67,7 @@ struct ApplicationUsage {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct CallTypeUsage {
-    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. Empty if
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`. Empty if
     /// unknown.
     call_type: String,
     usage: UsageCounts,

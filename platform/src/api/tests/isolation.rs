@@ -41,7 +41,10 @@ const WITH_A_SECRET: [&str; 4] =
     ["changeMyPassword", "beginSecondFactor", "confirmSecondFactor", "removeSecondFactor"];
 
 /// Operations that need the scope `calls:dial`.
-const DIALLING: [&str; 7] = [
+const DIALLING: [&str; 10] = [
+    "createFlowCall",
+    "startMediaStream",
+    "stopMediaStream",
     "hangUpConversation",
     "performAgentAction",
     "createQueueCall",
@@ -307,6 +310,7 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
             ("agentNumber", "1001"),
             ("agentNo", "1001"),
             ("queueCallId", queue_call.body["conversationSid"].as_str().unwrap()),
+            ("streamSid", "MZ1"),
             ("queue", "support"),
             ("flow", "main"),
             ("schedule", "office"),

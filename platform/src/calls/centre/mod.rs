@@ -215,7 +215,7 @@ impl Hub {
         Self::new(app).started.cancel();
     }
 
-    pub(super) fn asker(&self) -> &yunling_workers::Asker {
+    pub(crate) fn asker(&self) -> &yunling_workers::Asker {
         self.asker.get_or_init(|| yunling_workers::Asker::new(&self.app))
     }
 

@@ -107,7 +107,9 @@ impl Centre for Hub {
     }
 
     fn runs(&self, account: &AccountId) -> bool {
-        self.is_home(account)
+        let is_stateless =
+            self.app.directory().account(account).is_some_and(|own| !super::is_centre(own));
+        self.is_home(account) || (is_stateless && self.is_enabled())
     }
 
     fn agent(&self, account: &AccountId, number: &str) -> Option<AgentView> {

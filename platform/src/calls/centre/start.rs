@@ -37,6 +37,7 @@ impl Start {
         match &origin {
             Origin::Inbound(_) => {}
             Origin::Outbound { customer: to, .. }
+            | Origin::Flow { customer: to, .. }
             | Origin::Agent { to: Destination::Number(to), .. } => call.customer = to.to_string(),
             Origin::Agent {
                 to: Destination::Agent(name) | Destination::Queue(name) | Destination::Flow(name),
@@ -115,6 +116,7 @@ impl Start {
         );
         let (kind, info, from, to) = match &self.origin {
             Origin::Inbound(_) => (RequestKind::Inbound, LegInfo::customer(true), customer, ours),
+            Origin::Flow { .. } => (RequestKind::Flow, LegInfo::customer(false), ours, customer),
             Origin::Outbound { ticket, .. } => (
                 RequestKind::Queue,
                 LegInfo { queue: Some(Arc::clone(&ticket.queue)), ..LegInfo::customer(false) },

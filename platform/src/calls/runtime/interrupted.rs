@@ -146,7 +146,9 @@ impl Known {
         Ok(Self {
             rows,
             listener: request
-                .filter(|_| queued.lane == AttemptLane::Talk)
+                .filter(|request| {
+                    queued.lane == AttemptLane::Talk || request.accepted.kind.is_contact_centre()
+                })
                 .and_then(|request| Listener::of(app, &request, conversation, is_masked)),
             is_masked,
             seq: lasting(seq)?.unwrap_or_default(),

@@ -14,6 +14,7 @@ mod program;
 mod recorder;
 mod registry;
 mod status_outbox;
+mod streams;
 mod supervisor;
 mod task;
 mod timers;

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use serde::de::DeserializeOwned;
+use yunling_app::agents::flow_calls::{FlowSpec, has_flow};
 use yunling_app::campaigns::brief::{self, Brief};
 use yunling_app::compliance::callee_caps::{self, CapCheck};
 use yunling_app::conversations::status_callbacks::Listener;
@@ -65,6 +66,7 @@ pub(super) async fn load(
                 let request = Request { accepted: request, state: RequestState::Accepted };
                 click_to_call(app, row, passed, &request).map(Ok)
             }
+            RequestKind::Flow => flow(app, row, passed, request).await,
             RequestKind::Notice
             | RequestKind::Captcha
             | RequestKind::Batch
@@ -94,6 +96,42 @@ pub(super) fn spec<T: DeserializeOwned>(request: &NewRequest) -> Result<T, AppEr
     })
 }
 
+/// The do-not-call list and the caps may have changed while the row waited.
+async fn check_callee(
+    app: &App,
+    row: &NewAttempt,
+    passed: &Passed,
+    kind: RequestKind,
+) -> Result<Result<Option<CapCheck>, &'static str>, AppError> {
+    let directory = app.directory();
+    let Some(account) = directory.account(&row.account) else { return Ok(Ok(None)) };
+    let callee = callee_caps::gather(app, account, kind, &passed.to, app.clock().now()).await?;
+    Ok(match policy::ask_of_callee(callee) {
+        Ok(_) => Ok(CapCheck::of(account, kind, &passed.to)),
+        Err((_, rule)) => Err(rule.name()),
+    })
+}
+
+async fn flow(
+    app: &App,
+    row: &NewAttempt,
+    passed: &Passed,
+    request: NewRequest,
+) -> Result<Result<Program, &'static str>, AppError> {
+    let cap = match check_callee(app, row, passed, request.kind).await? {
+        Ok(cap) => cap,
+        Err(rule) => return Ok(Err(rule)),
+    };
+    let (spec, user_data): (FlowSpec, _) = (spec(&request)?, request.userdata.clone());
+    if !has_flow(app, &row.account, &spec.flow) {
+        return Ok(Err("contents_renderable"));
+    }
+    let request = Request { accepted: request, state: RequestState::Accepted };
+    let listener = Listener::of(app, &request, &row.conversation_id, false);
+    let program = centre::flow_program(app, row, passed, spec, user_data, listener)?;
+    Ok(Ok(Program { cap, ..program }))
+}
+
 /// The inner error is the rule that withholds the call.
 async fn notice(
     app: &App,
@@ -111,17 +149,15 @@ async fn notice(
                 )
                 .map(Ok);
             }
+            Brief::Flow { spec, user_data } => {
+                return centre::flow_program(app, row, passed, spec, user_data, None).map(Ok);
+            }
             Brief::Withhold(rule) => return Ok(Err(rule)),
         }
     } else {
-        // The do-not-call list and the caps may have changed while the row waited.
-        if let Some(account) = app.directory().account(&row.account) {
-            let callee =
-                callee_caps::gather(app, account, kind, &passed.to, app.clock().now()).await?;
-            if let Err((_, rule)) = policy::ask_of_callee(callee) {
-                return Ok(Err(rule.name()));
-            }
-            cap = CapCheck::of(account, kind, &passed.to);
+        match check_callee(app, row, passed, kind).await? {
+            Ok(check) => cap = check,
+            Err(rule) => return Ok(Err(rule)),
         }
         spec(&request)?
     };

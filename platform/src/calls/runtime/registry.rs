@@ -20,6 +20,7 @@ use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
 
 use super::event_log::EventLog;
+use super::streams::StreamMail;
 use crate::calls::dispatch::admission::{Full, Permit, WaitsFor};
 use crate::calls::dispatch::gate::{Gate, Passed, Verdict, Wanted};
 
@@ -87,12 +88,18 @@ pub(crate) struct Registration {
 /// What a conversation's task receives.
 pub(super) enum Mail {
     AddParty(Box<AddParty>),
+    Stream(StreamMail),
     Centre(Message, Option<Box<super::Invite>>, Option<oneshot::Sender<Result<(), Refused>>>),
 }
 
 impl Live {
     fn command(&self, mail: Mail) -> bool {
         self.commands.capacity() > NOTICES && self.commands.try_send(Box::new(mail)).is_ok()
+    }
+
+    /// Waits for room, because a stream's end must not be lost.
+    pub(super) async fn report(&self, mail: StreamMail) {
+        let _ = self.commands.send(Box::new(Mail::Stream(mail))).await;
     }
 
     pub(super) fn notify(&self, message: Message) {
@@ -216,6 +223,18 @@ impl ConversationRegistry {
         replied.await.unwrap_or(Err(AddRefusal::Ended)).map_err(CommandError::Refused)
     }
 
+    async fn stream_command(
+        &self,
+        account: &AccountId,
+        id: &ConversationId,
+        mail: impl FnOnce(super::streams::Answer) -> StreamMail,
+    ) -> Result<Reply, CommandError> {
+        let (answer, answered) = oneshot::channel();
+        self.live_of(account, id).ok_or(CommandError::Unknown)?.command(Mail::Stream(mail(answer)));
+        let result = answered.await.map_err(|_| CommandError::Unknown)?;
+        result.map(|()| Reply::default()).map_err(CommandError::Stream)
+    }
+
     fn pass(
         &self,
         account: &AccountId,
@@ -326,6 +345,14 @@ impl Conversations for ConversationRegistry {
                 Command::Cancel => {
                     self.entries.lock().cancel(account, id);
                     Ok(Reply::default())
+                }
+                Command::StartStream(request) => {
+                    self.stream_command(account, id, |answer| StreamMail::Start(request, answer))
+                        .await
+                }
+                Command::StopStream(stream, handover) => {
+                    let mail = |answer| StreamMail::Stop(stream, handover, answer);
+                    self.stream_command(account, id, mail).await
                 }
                 Command::AddParty(spec) => {
                     let live = self.live_of(account, id).ok_or(CommandError::Unknown)?;

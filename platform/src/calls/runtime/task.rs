@@ -30,6 +30,7 @@ use super::recorder::Recorder;
 use super::registry::Mail;
 use super::registry::{AddParty, Live, Registration};
 use super::status_outbox::StatusOutbox;
+use super::streams::Stream;
 use super::timers::Timers;
 use crate::calls::centre::stream::Customer;
 use crate::calls::context::CallContext;
@@ -75,6 +76,7 @@ pub(super) struct Task<'a> {
     pub(super) user_data: Option<String>,
     /// Recordings that a later one has replaced, by number, until they end.
     pub(super) earlier_recordings: Vec<Option<RecordingId>>,
+    pub(super) streams: Vec<Stream>,
     inputs: VecDeque<(Micros, Input)>,
     is_stopping: bool,
 }
@@ -120,6 +122,7 @@ impl<'a> Task<'a> {
             customer: None,
             user_data,
             earlier_recordings: Vec::new(),
+            streams: Vec::new(),
             machine,
             inputs: VecDeque::from([(anchor.now(), first)]),
             anchor,
@@ -208,6 +211,7 @@ impl<'a> Task<'a> {
             begun = self.recorder.begun() => self.recording_begun(begun).await,
             Some(mail) = self.commands.recv() => match *mail {
                 Mail::AddParty(command) => self.propose(command),
+                Mail::Stream(mail) => Box::pin(self.on_stream_mail(mail)).await,
                 Mail::Centre(message, invite, reply) => self.receive(message, invite, reply),
             },
         }
@@ -263,6 +267,7 @@ impl<'a> Task<'a> {
             }
             _ => {}
         }
+        self.follow_streams(at, party, &event.kind);
         if let Some(message) = self.phone_message(party, &event.kind) {
             self.feed_next(at, message);
         }

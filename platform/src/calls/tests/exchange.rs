@@ -129,6 +129,7 @@ impl Exchange {
                 | Command::Reconnect { .. }
                 | Command::SendDtmf { .. }
                 | Command::TransferResult { .. }
+                | Command::Tap { .. }
                 | Command::AwaitKeys { .. } => Vec::new(),
             }
         });

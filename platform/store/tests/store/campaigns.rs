@@ -57,6 +57,7 @@ fn rules() -> Rules {
         },
         has_key: true,
         queue: None,
+        flow: None,
     }
 }
 

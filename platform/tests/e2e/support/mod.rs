@@ -11,6 +11,7 @@ pub(crate) mod agent;
 pub(crate) mod api;
 pub(crate) mod bare_loop;
 pub(crate) mod batch;
+pub(crate) mod bot;
 pub(crate) mod campaign;
 pub(crate) mod carrier;
 pub(crate) mod centre;

@@ -225,7 +225,8 @@ impl Leg {
                 }
             }
             (LegCommand::SendDtmf(digits), Some(media)) => media.send_dtmf(digits),
-            (LegCommand::StopPlay(_) | LegCommand::SendDtmf(_), None)
+            (LegCommand::Tap(taps), Some(media)) => media.tap(taps),
+            (LegCommand::StopPlay(_) | LegCommand::SendDtmf(_) | LegCommand::Tap(_), None)
             | (LegCommand::TransferResult(_) | LegCommand::Reconnect { .. }, _)
             | (LegCommand::Acknowledge | LegCommand::Ring | LegCommand::Answer, _) => {}
         }

@@ -101,6 +101,7 @@ fn state(state: &str) -> AnyView {
     match state {
         "keys" => badge(Tone::Busy, t("等待按键", "Waiting for keys")),
         "ask" => badge(Tone::Busy, t("等待 HTTP 响应", "Waiting for the response")),
+        "stream" => badge(Tone::Busy, t("等待媒体流", "Waiting for the stream")),
         "queue" => badge(Tone::Good, t("已进入队列", "In queue")),
         "transfer" => badge(Tone::Good, t("转接中", "Transferring")),
         "voicemail" => badge(Tone::Busy, t("留言中", "Recording a message")),
@@ -121,13 +122,13 @@ fn controls(state: &str, inputs: Inputs) -> AnyView {
                 send(t("不按键（超时）", "No input (timeout)"), json!({ "timeout": true }));
             "123456789*0#".chars().map(key).chain([timeout]).collect()
         }
-        "ask" => vec![fail("error")],
+        "ask" | "stream" => vec![fail("error")],
         "queue" => ["full", "late", "nobody"].map(fail).into(),
         "transfer" => vec![fail("no_answer")],
         "voicemail" => vec![send(t("结束留言", "Finish the message"), json!({ "keys": "#" }))],
         _ => return nothing(),
     };
-    view! { {(state == "ask").then(|| response(inputs))}<div class="keypad">{buttons}</div> }
+    view! { {matches!(state, "ask" | "stream").then(|| response(inputs))}<div class="keypad">{buttons}</div> }
         .into_any()
 }
 

@@ -18,6 +18,7 @@ pub fn sign(kind: &str) -> &'static str {
         "hours" => "clock",
         "choose" => "flow",
         "ask" => "request",
+        "stream" => "live",
         "queue" => "agent",
         "transfer" => "phone",
         "voicemail" => "voicemail",
@@ -46,7 +47,7 @@ pub fn link<'a>(kind: &str, link: &Link<'a>) -> &'a str {
         (_, "holiday") => t("节假日", "holiday"),
         ("collect" | "ask", "next") => t("成功", "success"),
         (_, "next") => t("下一步", "next"),
-        ("collect" | "ask", _) => t("失败", "failure"),
+        ("collect" | "ask" | "stream", _) => t("失败", "failure"),
         ("queue" | "transfer", _) => t("未接通", "no answer"),
         _ => t("否则", "otherwise"),
     })
@@ -59,10 +60,11 @@ pub fn event(name: &str) -> &str {
         "invalid_key" => t("无效按键", "Invalid key"),
         "timeout" => t("超时", "Timeout"),
         "ask_failed" => t("请求失败", "Request failed"),
+        "stream_failed" => t("媒体流失败", "Stream failed"),
         "queue_left" => t("离开队列", "Left the queue"),
         "transfer_failed" => t("转接失败", "Transfer failed"),
         "warning" => t("警告", "Warning"),
-        "ask" | "queue" | "transfer" | "voicemail" | "hang_up" => kind(name),
+        "ask" | "stream" | "queue" | "transfer" | "voicemail" | "hang_up" => kind(name),
         other => other,
     }
 }

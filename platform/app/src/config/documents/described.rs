@@ -5,8 +5,8 @@ use super::{
     AccountDoc, AgentDoc, AgentNumber, ApplicationDoc, AreaCode, Authorities, CallbackUrl,
     CallerIdDoc, CallerIdPoolDoc, CertificateFingerprint, DestinationClass, Email, FlowDoc,
     FromDomain, InboundNumberDoc, LineNumber, MediaDoc, MediaName, Name, Positive, PressedKey,
-    QueueDoc, RegisterUser, RouteDoc, ScheduleDoc, SecretField, Sid, TrunkDoc, TrunkUri, UserDoc,
-    WebOrigin, Within,
+    QueueDoc, RegisterUser, RouteDoc, ScheduleDoc, SecretField, Sid, StreamUrl, TrunkDoc, TrunkUri,
+    UserDoc, WebOrigin, Within,
 };
 use crate::config::settings::Cidr;
 use crate::config::yaml::{Parsed, Text, Zone};
@@ -259,6 +259,7 @@ scalars! {
     MediaName = { "type": "string", "minLength": 1, "maxLength": 128 };
     Email = { "type": "string", "maxLength": 254 };
     CallbackUrl = { "type": "string", "format": "uri", "maxLength": 2048 };
+    StreamUrl = { "type": "string", "format": "uri", "maxLength": 2048 };
     WebOrigin = { "type": "string", "maxLength": 256 };
     LineNumber = { "type": "string" };
     Zone = { "type": "string" };

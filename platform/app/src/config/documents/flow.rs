@@ -2,7 +2,9 @@ use super::described::document;
 use super::document::Reference;
 use super::flow_paths::{self, Edge};
 use super::queue::PressedKey;
-use super::{CallbackUrl, DestinationDoc, Document, Name, ResourceKind, SayDoc, Sid, Within, say};
+use super::{
+    CallbackUrl, DestinationDoc, Document, Name, ResourceKind, SayDoc, Sid, StreamUrl, Within, say,
+};
 use crate::config::yaml::{FieldPath, Parsed, Text};
 use std::collections::BTreeMap;
 
@@ -38,6 +40,8 @@ document! {
         pub choose: Option<ChooseStep>,
         /// Sends an HTTP request to your backend.
         pub ask: Option<AskStep>,
+        /// Connects the call to a WebSocket, such as a voice agent.
+        pub stream: Option<StreamStep>,
         /// Puts the caller in a queue.
         pub queue: Option<QueueStep>,
         /// Transfers the call.
@@ -144,6 +148,27 @@ document! {
 }
 
 document! {
+    /// Connects the call to a WebSocket server that speaks the Twilio Media Streams protocol.
+    pub struct StreamStep {
+        /// The server's `ws://` or `wss://` URL.
+        pub url: Parsed<StreamUrl>,
+        /// Whether the flow continues at once, while the server listens until the call ends.
+        /// Default: false.
+        pub listen_only: Option<bool>,
+        /// Sent in `customParameters`, with the call's variables. At most 64.
+        pub parameters: Option<BTreeMap<Parsed<Name>, Parsed<Text<256>>>>,
+        /// The connection timeout, in seconds. Default: 5.
+        pub wait_s: Option<Within<1, 15>>,
+        /// The maximum duration of a two-way stream, in seconds. Default: 1800.
+        pub max_s: Option<Within<5, 14400>>,
+        /// The steps that the server may choose. The first is the default.
+        pub next: Vec<Parsed<Name>>,
+        /// The next step if the stream fails, breaks or reaches `max_s`.
+        pub otherwise: Parsed<Name>,
+    }
+}
+
+document! {
     /// Puts the caller in a queue.
     pub struct QueueStep {
         /// The queue.
@@ -220,6 +245,11 @@ impl StepDoc {
             by_itself("ask", "otherwise", otherwise);
             next.iter().for_each(|to| by_itself("ask", "next", to));
         }
+        if let Some(StreamStep { next, otherwise, listen_only, .. }) = &self.stream {
+            by_itself("stream", "otherwise", otherwise);
+            let at_once = next.iter().filter(|_| *listen_only == Some(true));
+            at_once.for_each(|to| by_itself("stream", "next", to));
+        }
         let mut by_somebody = |step: &str, field: &str, to| {
             edges.push((root.key(step).key(field), Edge::BySomebody(to)));
         };
@@ -228,6 +258,9 @@ impl StepDoc {
         }
         if let Some(CollectStep { next, .. }) = &self.collect {
             by_somebody("collect", "next", next);
+        }
+        if let Some(StreamStep { next, listen_only: None | Some(false), .. }) = &self.stream {
+            next.iter().for_each(|to| by_somebody("stream", "next", to));
         }
         if let Some(QueueStep { otherwise: Some(to), .. }) = &self.queue {
             by_somebody("queue", "otherwise", to);
@@ -257,8 +290,19 @@ impl StepDoc {
     }
 
     fn is_one(&self) -> bool {
-        let Self { play, menu, collect, hours, choose, ask, queue, transfer, voicemail, hang_up } =
-            self;
+        let Self {
+            play,
+            menu,
+            collect,
+            hours,
+            choose,
+            ask,
+            stream,
+            queue,
+            transfer,
+            voicemail,
+            hang_up,
+        } = self;
         let given = [
             play.is_some(),
             menu.is_some(),
@@ -266,6 +310,7 @@ impl StepDoc {
             hours.is_some(),
             choose.is_some(),
             ask.is_some(),
+            stream.is_some(),
             queue.is_some(),
             transfer.is_some(),
             voicemail.is_some(),
@@ -279,7 +324,7 @@ impl StepDoc {
         let root = FieldPath::root();
         let mut problems = Vec::new();
         if !self.is_one() {
-            let expected = "expected one of play, menu, collect, hours, choose, ask, queue, transfer, voicemail and hang_up";
+            let expected = "expected one of play, menu, collect, hours, choose, ask, stream, queue, transfer, voicemail and hang_up";
             problems.push((root.clone(), expected.to_owned()));
         }
         problems.extend(self.said().iter().flat_map(|(at, say)| say::problems(at, say)));
@@ -288,6 +333,15 @@ impl StepDoc {
         }
         if self.ask.as_ref().is_some_and(|ask| ask.next.is_empty()) {
             problems.push((root.key("ask").key("next"), "expected at least one step".to_owned()));
+        }
+        if let Some(StreamStep { next, parameters, .. }) = &self.stream {
+            let at = root.key("stream");
+            if next.is_empty() {
+                problems.push((at.key("next"), "expected at least one step".to_owned()));
+            }
+            if parameters.as_ref().is_some_and(|parameters| parameters.len() > 64) {
+                problems.push((at.key("parameters"), "expected at most 64 parameters".to_owned()));
+            }
         }
         if let Some(CollectStep { min_digits: Some(min), max_digits: Some(max), .. }) =
             &self.collect
@@ -330,6 +384,7 @@ impl FlowDoc {
                 || step.hours.is_some()
                 || step.choose.is_some()
                 || step.ask.is_some()
+                || step.stream.as_ref().is_some_and(|step| step.listen_only == Some(true))
         });
         let edges = passing.map(|(name, step)| (name.as_str(), step.edges())).collect();
         let reached = flow_paths::reached(self.start.as_str(), &edges);

@@ -54,7 +54,7 @@ pub use resource::{Origin, Resource, ResourceKind, SecretName};
 pub use route::RouteDoc;
 pub use say::SayDoc;
 pub use scalar::{
-    AgentNumber, CallbackUrl, Email, MediaName, Name, Positive, Sid, WebOrigin, Within,
+    AgentNumber, CallbackUrl, Email, MediaName, Name, Positive, Sid, StreamUrl, WebOrigin, Within,
 };
 pub use schedule::{Hours, OpenHours, ScheduleDoc, SpecialDays, Weekday};
 pub use session_timer::{RefresherName, SessionIntervals, SessionTimerDoc};

@@ -29,6 +29,7 @@ pub(super) fn problems(at: &FieldPath, say: &[SayDoc]) -> Vec<(FieldPath, String
         lang: item.lang.as_ref().map_or(Lang::default(), |lang| lang.0),
     });
     let contents = CampaignContents {
+        keeps_columns: false,
         contents: contents.collect(),
         times: 1,
         finish_key: None,

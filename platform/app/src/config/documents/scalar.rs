@@ -38,6 +38,8 @@ text_like! {
     Email
     /// Where callbacks go: an http or https URL without user information.
     CallbackUrl
+    /// Where a media stream connects: a ws or wss URL without user information.
+    StreamUrl
     /// The origin of web pages as browsers name it: scheme, host, and the port where it is not the
     /// usual one (RFC 6454 §6.1).
     WebOrigin
@@ -129,18 +131,31 @@ impl FromStr for CallbackUrl {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let text = text.trim();
-        let expected = || {
+        url_of(text, ["http", "https"]).map(Self).ok_or_else(|| {
             "expected an http:// or https:// URL of at most 2048 characters, without user or password".to_owned()
-        };
-        let url = url::Url::parse(text).map_err(|_| expected())?;
-        let sound = matches!(url.scheme(), "http" | "https")
-            && text.len() <= 2048
-            && url.host_str().is_some_and(|host| !host.is_empty())
-            && url.username().is_empty()
-            && url.password().is_none();
-        if sound { Ok(Self(text.to_owned())) } else { Err(expected()) }
+        })
     }
+}
+
+impl FromStr for StreamUrl {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        url_of(text, ["ws", "wss"]).map(Self).ok_or_else(|| {
+            "expected a ws:// or wss:// URL of at most 2048 characters, without user or password".to_owned()
+        })
+    }
+}
+
+fn url_of(text: &str, schemes: [&str; 2]) -> Option<String> {
+    let text = text.trim();
+    let url = url::Url::parse(text).ok()?;
+    let is_valid = schemes.contains(&url.scheme())
+        && text.len() <= 2048
+        && url.host_str().is_some_and(|host| !host.is_empty())
+        && url.username().is_empty()
+        && url.password().is_none();
+    is_valid.then(|| text.to_owned())
 }
 
 impl FromStr for WebOrigin {

@@ -46,6 +46,7 @@ pub(super) async fn records(
         | RequestKind::Click
         | RequestKind::Inbound
         | RequestKind::Agent
+        | RequestKind::Flow
         | RequestKind::Queue => RequestResult::Single,
     };
     let callbacks = callback(app, facts, request, input_key).into_iter().collect();

@@ -17,6 +17,7 @@ fn roster(file: &ListFile) -> Roster {
             kind: "money".to_owned(), content: "{金额}".to_owned(), lang: Lang::Zh
         };
     let contents = CampaignContents {
+        keeps_columns: false,
         contents: vec![amount],
         times: 1,
         finish_key: None,

@@ -10,6 +10,7 @@ use crate::centre::acd::{Assignment, Exit, Notice, Request, Ticket};
 use crate::centre::operation::{CallControl, Refused, Supervision};
 use crate::centre::{Destination, Name, PhoneType, Prompt, Routing, ivr};
 use crate::conversation::{DialOptions, Party};
+use crate::stream::StreamSpec;
 use crate::{ApplicationId, Micros, Number};
 
 /// How a call starts.
@@ -34,6 +35,8 @@ pub enum Origin {
     Agent { assignment: Assignment, to: Destination, is_keypad: bool },
     /// We dial a customer, play the greeting, and queue them.
     Outbound { customer: Number, greeting: Prompt, ticket: Ticket },
+    /// We dial a customer and start a flow.
+    Flow { customer: Number, flow: Name },
 }
 
 /// An input that only contact-centre calls have.
@@ -42,6 +45,14 @@ pub enum Message {
     Acd(Notice),
     /// Answers [`Effect::Ask`].
     Reply(Result<ivr::Reply, String>),
+    /// Answers [`Effect::StartStream`], or ends the stream of [`Message::JoinStream`]. `None` is a
+    /// failure.
+    StreamDone(Option<ivr::Reply>),
+    /// The API has connected a two-way stream, which takes the customer from wherever they are.
+    JoinStream {
+        max_s: u32,
+        otherwise: Option<Destination>,
+    },
     /// Answers [`Effect::StoreCallBack`].
     CallBackStored(bool),
     /// Answered with exactly one [`Effect::Reply`], unless the call is ending.
@@ -86,6 +97,10 @@ pub enum Effect {
         step: Option<(Name, Name)>,
         wait_s: u32,
     },
+    /// Connect the customer's leg to a WebSocket.
+    StartStream(StreamSpec),
+    /// Close the stream whose [`Message::StreamDone`] is awaited. None follows.
+    StopStream,
     /// The next recording is a voicemail, taken at this flow and step.
     Voicemail(Name, Name),
     StoreCallBack(Ticket),

@@ -8,6 +8,7 @@ mod members;
 mod messages;
 mod queue;
 mod route;
+mod stream;
 
 use self::members::{Member, Part};
 pub use self::messages::{
@@ -73,6 +74,12 @@ enum Stage {
     Flow,
     Voicemail {
         max_s: u32,
+    },
+    /// A flow's `stream` step.
+    FlowStream,
+    /// A two-way stream that the API started.
+    ApiStream {
+        otherwise: Option<Destination>,
     },
     Welcome(Ticket),
     Waiting(Waiting),
@@ -157,6 +164,7 @@ impl Centre {
                 self.on_customer(party, event, core)
             }
             Event::Leg(party, event) => self.on_member(party, event, core),
+            Event::Timer(Timer::KeyWindow) if self.is_streaming() => self.on_stream_timeout(core),
             Event::Timer(Timer::KeyWindow) => {
                 self.hops = 0;
                 self.run_flow(ivr::Input::Timeout, core);
@@ -195,6 +203,8 @@ impl Centre {
             }
             Message::Acd(Notice::Reserved(assignment)) => self.on_reserved(assignment, core),
             Message::Reply(reply) => self.on_reply(reply, core),
+            Message::StreamDone(reply) => self.on_stream_done(reply, core),
+            Message::JoinStream { max_s, otherwise } => self.join_stream(max_s, otherwise, core),
             Message::CallBackStored(is_stored) => self.on_call_back_stored(is_stored, core),
             Message::Command(agent, command) => self.on_command(&agent, command, core),
             Message::PhoneHold(party, is_held) => {
@@ -234,6 +244,10 @@ impl Centre {
                 let info = LegInfo { queue: Some(ticket.queue), ..LegInfo::customer(false) };
                 self.customer =
                     Some(self.add_leg(Target::Number { to: customer, by: None }, info, None, core));
+            }
+            Origin::Flow { customer, .. } => {
+                let target = Target::Number { to: customer, by: None };
+                self.customer = Some(self.add_leg(target, LegInfo::customer(false), None, core));
             }
             Origin::Agent { assignment, is_keypad, .. } => {
                 self.add_originator(assignment, is_keypad, core)
@@ -293,6 +307,7 @@ impl Centre {
                     }
                     self.welcome(ticket, greeting, core);
                 }
+                Origin::Flow { flow, .. } => self.go(Destination::Flow(flow), None, core),
                 Origin::Agent { .. } | Origin::Inbound(_) => self.connect(Party::FIRST, core),
             },
             (Stage::Answering(to), LegEvent::Answered) => self.go(to.clone(), None, core),
@@ -301,7 +316,7 @@ impl Centre {
                     self.connect(member.party, core);
                 }
             }
-            (Stage::Flow | Stage::Voicemail { .. }, LegEvent::Dtmf(key)) => {
+            (Stage::Flow | Stage::FlowStream | Stage::Voicemail { .. }, LegEvent::Dtmf(key)) => {
                 self.run_flow(ivr::Input::Key(key), core)
             }
             (Stage::Flow, LegEvent::Played(..)) => self.run_flow(ivr::Input::Played, core),

@@ -47,7 +47,7 @@ impl Centre {
     }
 
     /// Counts a hop, and ends a call that loops.
-    fn hop(&mut self, core: &mut Core) -> bool {
+    pub(super) fn hop(&mut self, core: &mut Core) -> bool {
         self.hops += 1;
         if self.hops > MAX_HOPS || core.spare_legs() == 0 {
             core.log(EventBody::RoutingStopped);
@@ -62,8 +62,11 @@ impl Centre {
     }
 
     pub(super) fn on_reply(&mut self, reply: Result<ivr::Reply, String>, core: &mut Core) {
-        if !matches!(self.stage, Stage::Steering) {
-            return self.run_flow(ivr::Input::Reply(reply), core);
+        match self.stage {
+            Stage::Steering => {}
+            Stage::Flow => return self.run_flow(ivr::Input::Reply(reply), core),
+            // A stream has taken the call meanwhile.
+            _ => return,
         }
         match reply {
             Ok(ivr::Reply { to: Some(to), keep, .. }) if self.context.routing.has(&to) => {
@@ -73,8 +76,7 @@ impl Centre {
             Ok(ivr::Reply { to: None, .. }) => {
                 return self.end(EndedBy::Api, HangUpWhy::Requested, core);
             }
-            Ok(_) => core
-                .log(EventBody::AskFailed { why: "to: no such queue, flow or agent".to_owned() }),
+            Ok(_) => core.log(EventBody::AskFailed { why: ivr::UNKNOWN_DESTINATION.to_owned() }),
             Err(why) => core.log(EventBody::AskFailed { why }),
         }
         self.end(EndedBy::Platform, HangUpWhy::Normal, core);
@@ -106,6 +108,11 @@ impl Centre {
                 if self.hop(core) {
                     self.enter_queue(Ticket { priority, skills, ..self.ticket(queue) }, core);
                 }
+            }
+            Action::Stream { spec, max_s } => self.start_stream(spec, max_s, core),
+            Action::HandOver(to) => {
+                self.ivr = None;
+                self.go(to, None, core);
             }
             Action::Transfer { to, ring_s } => self.go(to, Some(ring_s), core),
             Action::Record { max_s } => {

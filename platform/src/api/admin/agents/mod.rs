@@ -1,6 +1,8 @@
 //! Agents' live state and operations.
 
+pub(super) mod flow_calls;
 pub(super) mod queue_calls;
+pub(super) mod streams;
 
 use poem::web::Data;
 use poem_openapi::param::Path;

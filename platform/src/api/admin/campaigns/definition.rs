@@ -18,13 +18,17 @@ pub(super) struct NewCampaign {
     /// The application.
     appid: String,
     /// The message, as in a voice notification. `{name}` in a `content` is replaced by the contact
-    /// list's `name` column. Required unless `queue` is set.
+    /// list's `name` column. Required unless `queue` or `flow` is set.
     #[oai(default)]
     contents: Vec<CampaignContent>,
     /// Connects customers who answer to this queue, dialling one customer per free agent. `contents` is
     /// then an optional greeting, played once.
     #[oai(skip_serializing_if_is_none)]
     queue: Option<String>,
+    /// Starts customers who answer in this flow, instead of playing `contents`. The contact list's
+    /// columns become call variables.
+    #[oai(skip_serializing_if_is_none)]
+    flow: Option<String>,
     /// The default language of the contents: `zh` or `en`.
     #[oai(skip_serializing_if_is_none)]
     lang: Option<String>,
@@ -237,6 +241,7 @@ impl NewCampaign {
             appid: self.appid,
             contents: self.contents.into_iter().map(CampaignContent::text).collect(),
             queue: self.queue,
+            flow: self.flow,
             lang: self.lang,
             times: self.times,
             finishkey: self.finishkey,
@@ -297,6 +302,7 @@ impl NewCampaign {
             appid: campaign.application.to_string(),
             contents: items.collect(),
             queue: rules.queue.as_deref().map(str::to_owned),
+            flow: rules.flow.as_deref().map(str::to_owned),
             lang: None,
             times: Some(contents.times),
             finishkey: contents.finish_key.map(|key| key.to_string()),

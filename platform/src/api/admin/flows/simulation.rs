@@ -33,9 +33,11 @@ pub(super) struct FlowInput {
     keys: Option<String>,
     /// The caller presses nothing.
     timeout: Option<bool>,
-    /// The reply to an `ask` step: `{"next": "step", "keep": {"name": "value"}}`.
+    /// The reply to an `ask` step, or the handover of a `stream` step:
+    /// `{"next": "step", "keep": {"name": "value"}}`.
     reply: Option<Value>,
-    /// `error` for an `ask`; `no_answer` for a transfer; `full`, `late` or `nobody` for a queue.
+    /// `error` for an `ask` or a stream; `no_answer` for a transfer; `full`, `late` or `nobody` for a
+    /// queue.
     fail: Option<String>,
 }
 
@@ -49,7 +51,7 @@ impl From<FlowInput> for Input {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 pub(super) struct FlowSimulation {
-    /// `keys`, `ask`, `queue`, `transfer`, `voicemail` or `ended`.
+    /// `keys`, `ask`, `stream`, `queue`, `transfer`, `voicemail` or `ended`.
     state: String,
     flow: String,
     step: String,
@@ -64,8 +66,8 @@ pub(super) struct FlowSimulation {
 #[derive(Debug, Object)]
 #[oai(rename_all = "camelCase")]
 struct FlowEvent {
-    /// `step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `queue`, `queue_left`,
-    /// `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
+    /// `step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `stream`, `stream_failed`,
+    /// `queue`, `queue_left`, `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
     #[oai(rename = "type")]
     kind: String,
     flow: String,

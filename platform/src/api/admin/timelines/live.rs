@@ -17,7 +17,7 @@ pub(super) struct LiveConversations {
 #[oai(rename_all = "camelCase")]
 pub(super) struct LiveConversation {
     conversation_id: String,
-    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
     kind: String,
     application_sid: String,
     /// The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.

@@ -31,7 +31,7 @@ pub(super) struct ConversationTimeline {
 #[oai(rename_all = "camelCase")]
 struct TimelineHead {
     id: String,
-    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
     kind: String,
     /// `queued`, `dialing`, `ringing`, `answered` or `ended`.
     state: String,

@@ -71,6 +71,8 @@ impl Task<'_> {
                 }
             }
             Effect::Ask { url, step, wait_s } => self.ask(at, url, step, wait_s),
+            Effect::StartStream(spec) => self.start_flow_stream(at, spec),
+            Effect::StopStream => self.stop_awaited_stream(at).await,
             Effect::Voicemail(flow, step) => {
                 let call = self.centre();
                 call.pending.voicemail = Some(Box::new(NewVoicemail {

@@ -7,6 +7,7 @@ mod legs;
 use std::sync::Arc;
 
 use tokio::sync::oneshot;
+use yunling_app::agents::flow_calls::FlowSpec;
 use yunling_app::config::directory::{Account, Application, Trunk};
 use yunling_app::conversations::status_callbacks::Listener;
 use yunling_app::{App, AppError};
@@ -126,6 +127,34 @@ impl CentreCall {
     }
 }
 
+/// A call that the dispatcher has let through.
+fn dispatched(
+    app: &App,
+    row: &NewAttempt,
+    passed: &Passed,
+    user_data: Option<String>,
+) -> Result<CentreCall, AppError> {
+    Ok(CentreCall {
+        customer: passed.to.to_string(),
+        caller_id: Some(passed.from.clone()),
+        user_data,
+        ..CentreCall::new(app, &row.account, &row.application)?
+    })
+}
+
+/// An outbound call that starts in a flow.
+pub(super) fn flow_program(
+    app: &App,
+    row: &NewAttempt,
+    passed: &Passed,
+    FlowSpec { flow, variables }: FlowSpec,
+    user_data: Option<String>,
+    listener: Option<Listener>,
+) -> Result<Program, AppError> {
+    let origin = Origin::Flow { customer: passed.to.clone(), flow };
+    Ok(dispatched(app, row, passed, user_data)?.program(app, origin, variables, listener))
+}
+
 /// A campaign's call into a queue.
 pub(super) fn campaign_program(
     app: &App,
@@ -136,12 +165,7 @@ pub(super) fn campaign_program(
     variables: Variables,
     user_data: Option<String>,
 ) -> Result<Program, AppError> {
-    let call = CentreCall {
-        customer: passed.to.to_string(),
-        caller_id: Some(passed.from.clone()),
-        user_data,
-        ..CentreCall::new(app, &row.account, &row.application)?
-    };
+    let call = dispatched(app, row, passed, user_data)?;
     let origin = Origin::Outbound {
         customer: passed.to.clone(),
         greeting: Prompt { contents: greeting, ..Prompt::default() },
@@ -156,7 +180,7 @@ impl Task<'_> {
     }
 
     /// What flows have collected, without the numbers, which have their own fields.
-    fn collected(&self) -> Variables {
+    pub(super) fn collected(&self) -> Variables {
         let mut variables = self.machine.variables().cloned().unwrap_or_default();
         variables.retain(|name, _| name != "caller" && name != "called");
         variables

@@ -56,6 +56,7 @@ pub(super) fn value<'a>(
         ("callType", "inbound") => ("呼入", "Inbound"),
         ("callType", "agent") => ("坐席外呼", "Agent call"),
         ("callType", "queue") => ("队列外呼", "Queue call"),
+        ("callType", "flow") => ("流程外呼", "Flow call"),
         ("cause", "completed") => ("接听后结束", "Completed"),
         ("cause", "no-answer") => ("无人接听", "No answer"),
         ("cause", "time-out") => ("振铃超时", "Ring timeout"),

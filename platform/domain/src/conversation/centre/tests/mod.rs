@@ -9,6 +9,7 @@ mod properties;
 mod queues;
 mod rig;
 mod runtime;
+mod streams;
 
 use serde_json::{Value, json};
 

@@ -127,7 +127,7 @@ impl Rig {
         self
     }
 
-    fn next_id(&mut self) -> ConversationId {
+    pub(super) fn next_id(&mut self) -> ConversationId {
         self.ids += 1;
         ConversationId::new(format!("CV{}", self.ids))
     }
@@ -152,7 +152,7 @@ impl Rig {
         self.calls.len() - 1
     }
 
-    fn start(&mut self, id: ConversationId, origin: Origin) -> &mut Self {
+    pub(super) fn start(&mut self, id: ConversationId, origin: Origin) -> &mut Self {
         let call = self.create(id, origin);
         self.input(call, Input::Start);
         self
@@ -256,7 +256,11 @@ impl Rig {
         self
     }
 
-    fn message(&mut self, name: &str, message: impl FnOnce(Party) -> Message) -> &mut Self {
+    pub(super) fn message(
+        &mut self,
+        name: &str,
+        message: impl FnOnce(Party) -> Message,
+    ) -> &mut Self {
         let &Phone { call, party, .. } = self.phone(name);
         self.input(call, Input::Centre(message(party).into()));
         self

@@ -1,0 +1,148 @@
+//! Starts and stops the media streams of a live conversation, on whichever node it runs.
+
+use serde_json::json;
+use yunling_domain::centre::operation::Params;
+use yunling_domain::centre::{Destination, ivr};
+use yunling_domain::error_code::{
+    BAD_PARAMETER, CONFLICT, NOT_FOUND, SCOPE_MISSING, UNKNOWN_REFERENCE,
+};
+use yunling_domain::stream::{CONNECT_S, MAX_S, MAX_STREAMS, StreamSpec};
+use yunling_domain::{ConversationId, IdKind};
+use yunling_store::audit::{self, AuditEntry};
+use yunling_store::{Lane, attempts};
+
+use super::timeline::read_story;
+use crate::auth::{Dial, Granted, Scope};
+use crate::config::documents::StreamUrl;
+use crate::ports::{Command, CommandError, StreamRefusal, StreamRequest};
+use crate::{App, AppError};
+
+/// Connects a stream, and returns its ID.
+///
+/// # Errors
+/// `SCOPE_MISSING`, `NOT_FOUND`, `CONFLICT` by the call's state, and `BAD_PARAMETER` for a field or a
+/// server that cannot be connected to.
+pub async fn start(
+    app: &App,
+    caller: &Granted<Dial>,
+    conversation: &ConversationId,
+    params: Params<'_>,
+    max_s: Option<u32>,
+) -> Result<String, AppError> {
+    // A stream reveals as much as a recording.
+    require(caller, Scope::ReadRecordings)?;
+    find(app, caller, conversation).await?;
+    let url = params.required("url", 2_048)?.parse::<StreamUrl>();
+    let url = url.map_err(|why| AppError::field(BAD_PARAMETER, "url", why))?;
+    let spec = StreamSpec {
+        url: url.to_string(),
+        listen_only: params.flag("listenOnly")?,
+        parameters: params.variables("parameters")?,
+        wait_s: CONNECT_S,
+    };
+    let otherwise = params.nested_destination("otherwise")?;
+    check_destination(app, caller, "otherwise", otherwise.as_ref())?;
+    let id = app.ids().mint(IdKind::Stream);
+    // The path and query may hold a token.
+    let origin = url::Url::parse(&spec.url).map(|url| url.origin().ascii_serialization());
+    let entry = AuditEntry {
+        at: app.clock().now(),
+        account: caller.account().clone(),
+        who: caller.who().to_owned(),
+        action: "conversation.stream".to_owned(),
+        object: format!("conversation/{conversation}"),
+        detail: json!({ "stream": id, "server": origin.ok(), "listenOnly": spec.listen_only }),
+    };
+    // Written first, so that no call is listened to without a record.
+    app.store()
+        .writer()
+        .write(Lane::Live, move |tx| Box::pin(async move { audit::append(tx, &entry).await }))
+        .await?;
+    let request = StreamRequest { id: id.clone(), spec, max_s: max_s.unwrap_or(MAX_S), otherwise };
+    send(app, caller, conversation, Command::StartStream(Box::new(request))).await?;
+    Ok(id)
+}
+
+/// Ends a stream. `params` are those of a handover.
+///
+/// # Errors
+/// As [`start`].
+pub async fn stop(
+    app: &App,
+    caller: &Granted<Dial>,
+    conversation: &ConversationId,
+    stream: String,
+    params: Params<'_>,
+) -> Result<(), AppError> {
+    find(app, caller, conversation).await?;
+    let handover = ivr::Reply::from_fields(params)?;
+    check_destination(app, caller, "to", handover.to.as_ref())?;
+    send(app, caller, conversation, Command::StopStream(stream, Box::new(handover))).await
+}
+
+fn require(caller: &Granted<Dial>, scope: Scope) -> Result<(), AppError> {
+    if caller.scopes().include(scope) {
+        return Ok(());
+    }
+    let detail = format!("media streams require the scope {}", scope.as_str());
+    Err(AppError::new(SCOPE_MISSING).with_detail(detail))
+}
+
+/// Checks that the conversation is the account's, and forwards the request to its node.
+async fn find(
+    app: &App,
+    caller: &Granted<Dial>,
+    conversation: &ConversationId,
+) -> Result<(), AppError> {
+    // Agents may dial, but must not control their colleagues' calls.
+    require(caller, Scope::ReadCalls)?;
+    let account = caller.account();
+    let rows = attempts::of_live_conversation(app.store().reader(), account, conversation).await?;
+    if rows.is_empty() && read_story(app, account, conversation).await?.is_none() {
+        let detail = format!("conversation {conversation} not found");
+        return Err(AppError::new(NOT_FOUND).with_detail(detail));
+    }
+    rows.iter().find_map(|row| row.node.as_deref()).map_or(Ok(()), |node| app.forward_to(node))
+}
+
+fn check_destination(
+    app: &App,
+    caller: &Granted<Dial>,
+    field: &str,
+    to: Option<&Destination>,
+) -> Result<(), AppError> {
+    let directory = app.directory();
+    let has = |to| directory.account(caller.account()).is_some_and(|own| own.routing.has(to));
+    if to.is_none_or(has) {
+        return Ok(());
+    }
+    Err(AppError::field(UNKNOWN_REFERENCE, field, "does not exist in this account"))
+}
+
+async fn send(
+    app: &App,
+    caller: &Granted<Dial>,
+    conversation: &ConversationId,
+    command: Command,
+) -> Result<(), AppError> {
+    let sent = match app.conversations() {
+        Some(here) => here.send(caller.account(), conversation, command).await,
+        None => Err(CommandError::Unknown),
+    };
+    let conflict = |detail: String| AppError::new(CONFLICT).with_detail(detail);
+    sent.map(drop).map_err(|error| match error {
+        CommandError::Stream(StreamRefusal::Failed(why)) => {
+            AppError::field(BAD_PARAMETER, "url", why)
+        }
+        CommandError::Stream(StreamRefusal::Unknown) => {
+            AppError::new(NOT_FOUND).with_detail("stream not found")
+        }
+        CommandError::Stream(StreamRefusal::TooMany) => {
+            conflict(format!("the conversation already has {MAX_STREAMS} streams"))
+        }
+        CommandError::Stream(StreamRefusal::NotTwoWay) => conflict(
+            "only contact centre calls can have a two-way stream: set listenOnly".to_owned(),
+        ),
+        _ => conflict("the call has not been answered, or has ended".to_owned()),
+    })
+}

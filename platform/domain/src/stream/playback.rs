@@ -1,0 +1,82 @@
+//! The audio that a server has sent and the caller has not heard yet.
+
+use std::collections::VecDeque;
+
+const MAX_QUEUED_S: usize = 120;
+const MAX_CUES: usize = 1_024;
+
+/// A position in the audio.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Cue {
+    /// The server wants this name back.
+    Mark(String),
+    /// The stream ends here.
+    End,
+}
+
+/// A bounded queue of µ-law samples and cues.
+#[derive(Debug, Default)]
+pub struct Playback {
+    samples: VecDeque<u8>,
+    /// With the number of samples that precede each, since the start.
+    cues: VecDeque<(u64, Cue)>,
+    played: u64,
+    /// Less than a frame was held back once.
+    has_waited: bool,
+}
+
+impl Playback {
+    /// Queues audio.
+    ///
+    /// # Errors
+    /// The queue is full.
+    pub fn push(&mut self, audio: &[u8]) -> Result<(), String> {
+        if self.samples.len() + audio.len() > MAX_QUEUED_S * 8_000 {
+            return Err(format!("media: more than {MAX_QUEUED_S} s of audio are queued"));
+        }
+        self.samples.extend(audio);
+        Ok(())
+    }
+
+    /// Queues a cue behind the audio so far.
+    ///
+    /// # Errors
+    /// Too many marks are pending.
+    pub fn cue(&mut self, cue: Cue) -> Result<(), String> {
+        if self.cues.len() >= MAX_CUES && cue != Cue::End {
+            return Err(format!("mark: more than {MAX_CUES} marks are pending"));
+        }
+        self.cues.push_back((self.played + self.samples.len() as u64, cue));
+        Ok(())
+    }
+
+    /// Drops the audio, which makes every cue due.
+    pub fn clear(&mut self) {
+        self.played += self.samples.len() as u64;
+        self.samples.clear();
+    }
+
+    /// Fills the start of a frame, and returns the number of samples.
+    pub fn fill(&mut self, frame: &mut [u8]) -> usize {
+        // The rest of a partial frame is usually on its way, and padding it would click.
+        let is_partial = (1..frame.len()).contains(&self.samples.len());
+        self.has_waited = is_partial && !self.has_waited;
+        if self.has_waited {
+            return 0;
+        }
+        let count = self.samples.len().min(frame.len());
+        frame.iter_mut().zip(self.samples.drain(..count)).for_each(|(to, code)| *to = code);
+        self.played += count as u64;
+        count
+    }
+
+    /// Whether [`Self::next_due`] has a cue.
+    pub fn is_due(&self) -> bool {
+        self.cues.front().is_some_and(|(position, _)| *position <= self.played)
+    }
+
+    /// The next cue whose preceding audio has been played.
+    pub fn next_due(&mut self) -> Option<Cue> {
+        self.is_due().then(|| self.cues.pop_front())?.map(|(_, cue)| cue)
+    }
+}

@@ -1,0 +1,165 @@
+//! The JSON messages of a stream.
+
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::campaign::Variables;
+use crate::centre::ivr::Reply;
+use crate::centre::operation::Params;
+
+const MAX_MARK_BYTES: usize = 256;
+const FRAME_MS: u64 = 20;
+
+/// A direction of the call's audio.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Track {
+    /// What the party says.
+    Inbound,
+    /// What the party hears.
+    Outbound,
+}
+
+/// What the `start` message says of the call.
+#[derive(Debug, Clone)]
+pub struct Start {
+    /// The stream's ID.
+    pub stream: String,
+    /// The account's ID.
+    pub account: String,
+    /// The leg's ID.
+    pub call: String,
+    /// Whether both tracks are sent.
+    pub listen_only: bool,
+    /// `customParameters`.
+    pub parameters: Variables,
+}
+
+/// Writes and numbers the messages to a server.
+#[derive(Debug)]
+pub struct Encoder {
+    start: Start,
+    sequence: u64,
+    /// By [`Track`].
+    chunks: [u64; 2],
+}
+
+impl Encoder {
+    /// Returns the encoder, and the `connected` and `start` messages.
+    pub fn open(start: Start) -> (Self, [String; 2]) {
+        let connected = json!({ "event": "connected", "protocol": "Call", "version": "1.0.0" });
+        let body = json!({
+            "streamSid": start.stream,
+            "accountSid": start.account,
+            "callSid": start.call,
+            "tracks": if start.listen_only { json!(["inbound", "outbound"]) } else { json!(["inbound"]) },
+            "customParameters": start.parameters,
+            "mediaFormat": { "encoding": "audio/x-mulaw", "sampleRate": 8_000, "channels": 1 },
+        });
+        let mut encoder = Self { start, sequence: 0, chunks: [0; 2] };
+        let started = encoder.message("start", &body);
+        (encoder, [connected.to_string(), started])
+    }
+
+    /// A frame of 20 ms. Tracks are continuous, so the timestamp follows from the count.
+    pub fn media(&mut self, track: Track, frame: &[u8]) -> String {
+        let chunk = &mut self.chunks[track as usize];
+        let timestamp = *chunk * FRAME_MS;
+        *chunk += 1;
+        let body = json!({
+            "track": if track == Track::Inbound { "inbound" } else { "outbound" },
+            "chunk": chunk.to_string(),
+            "timestamp": timestamp.to_string(),
+            "payload": STANDARD.encode(frame),
+        });
+        self.message("media", &body)
+    }
+
+    /// A key that the party pressed.
+    pub fn dtmf(&mut self, digit: char) -> String {
+        self.message("dtmf", &json!({ "track": "inbound_track", "digit": digit }))
+    }
+
+    /// The audio before this mark has been played or cleared.
+    pub fn mark(&mut self, name: &str) -> String {
+        self.message("mark", &json!({ "name": name }))
+    }
+
+    /// The last message.
+    pub fn stop(&mut self) -> String {
+        let body = json!({ "accountSid": self.start.account, "callSid": self.start.call });
+        self.message("stop", &body)
+    }
+
+    fn message(&mut self, event: &str, body: &Value) -> String {
+        self.sequence += 1;
+        let (sequence, stream) = (self.sequence.to_string(), &self.start.stream);
+        json!({ "event": event, "sequenceNumber": sequence, "streamSid": stream, event: body })
+            .to_string()
+    }
+}
+
+/// A message from a server.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Received {
+    /// µ-law audio to play.
+    Media(Vec<u8>),
+    /// A name to return once the audio before it has been played.
+    Mark(String),
+    /// Drop the queued audio.
+    Clear,
+    /// Our addition to the protocol: end the stream after the queued audio, and route the call.
+    Handover(Reply),
+    /// Frameworks send events of their own, which are ignored.
+    Other,
+}
+
+#[derive(Deserialize)]
+struct Envelope {
+    #[serde(default)]
+    event: Value,
+    #[serde(default)]
+    media: Value,
+    #[serde(default)]
+    mark: Value,
+    #[serde(default)]
+    handover: Value,
+}
+
+impl Received {
+    /// Reads a message.
+    ///
+    /// # Errors
+    /// Names the field and the cause.
+    pub fn parse(text: &[u8]) -> Result<Self, String> {
+        let Envelope { event, media, mark, handover } =
+            serde_json::from_slice(text).map_err(|_| "expected a JSON object in UTF-8")?;
+        Ok(match event.as_str() {
+            Some("media") => Self::Media(
+                media["payload"]
+                    .as_str()
+                    .and_then(|payload| STANDARD.decode(payload).ok())
+                    .ok_or("media.payload: expected base64 text")?,
+            ),
+            Some("mark") => Self::Mark(
+                mark["name"]
+                    .as_str()
+                    .filter(|name| name.len() <= MAX_MARK_BYTES)
+                    .ok_or_else(|| {
+                        format!("mark.name: expected text of at most {MAX_MARK_BYTES} bytes")
+                    })?
+                    .to_owned(),
+            ),
+            Some("clear") => Self::Clear,
+            Some("handover") => Self::Handover(match &handover {
+                Value::Null => Reply::default(),
+                Value::Object(fields) => {
+                    Reply::from_fields(Params(fields)).map_err(|why| format!("handover.{why}"))?
+                }
+                _ => return Err("handover: expected an object".to_owned()),
+            }),
+            _ => Self::Other,
+        })
+    }
+}

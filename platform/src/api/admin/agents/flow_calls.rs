@@ -1,0 +1,84 @@
+//! Outbound calls that start in a flow.
+
+use std::collections::BTreeMap;
+
+use poem::web::Data;
+use poem_openapi::payload::Json;
+use poem_openapi::{ApiResponse, Object, OpenApi};
+use yunling_app::auth::Dial;
+use yunling_app::{App, agents};
+use yunling_domain::centre::operation::Params;
+
+use crate::api::admin::Problem;
+use crate::api::admin::body::JsonBody;
+use crate::api::admin::caller::Caller;
+use crate::api::admin::once::{OnceAnswer, keyed};
+use crate::api::idempotency_key::IdempotencyKey;
+use crate::api::tags::Tags;
+
+/// A customer to dial into a flow.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase", skip_serializing_if_is_none)]
+struct NewFlowCall {
+    /// The application.
+    app_sid: String,
+    /// The flow that starts when the customer answers.
+    flow: String,
+    /// The customer's number.
+    to: String,
+    /// The caller ID. Default: the application's first.
+    from: Option<String>,
+    /// A pool to choose the caller ID from.
+    from_pool: Option<String>,
+    /// Call variables for prompts, branches, media streams and the screen pop. At most 64, with names of
+    /// up to 64 bytes and values of up to 256.
+    variables: Option<BTreeMap<String, String>>,
+    /// Returned in events and the CDR. At most 256 bytes.
+    user_data: Option<String>,
+}
+
+/// A stored flow call.
+#[derive(Debug, Object)]
+#[oai(rename_all = "camelCase")]
+struct AcceptedFlowCall {
+    /// The conversation ID.
+    conversation_sid: String,
+}
+
+#[derive(ApiResponse)]
+enum Stored {
+    /// The call is stored.
+    #[oai(status = 201)]
+    Created(Json<AcceptedFlowCall>),
+}
+
+pub(crate) struct FlowCallsApi;
+
+#[OpenApi]
+impl FlowCallsApi {
+    /// Dial a customer into a flow
+    ///
+    /// The call waits for a line like a voice notification, and the do-not-call list and frequency caps
+    /// apply. Requires the `calls:dial` scope.
+    #[oai(
+        path = "/api/v1/flow-calls",
+        method = "post",
+        operation_id = "createFlowCall",
+        tag = "Tags::ContactCentre"
+    )]
+    async fn create_flow_call(
+        &self,
+        caller: Caller<Dial>,
+        app: Data<&App>,
+        /// Repeating a request with the same key returns the first result.
+        #[oai(name = "Idempotency-Key")]
+        idempotency_key: IdempotencyKey,
+        body: JsonBody<NewFlowCall>,
+    ) -> Result<OnceAnswer<Stored>, Problem> {
+        let (key, fields) = (keyed(&idempotency_key, "", &body.0)?, super::fields(&body.0));
+        let stored = agents::flow_calls::submit(&app, &caller.0, Params(&fields), key).await?;
+        Ok(OnceAnswer::of(stored, |id| {
+            Stored::Created(Json(AcceptedFlowCall { conversation_sid: id.to_string() }))
+        }))
+    }
+}

@@ -1,0 +1,205 @@
+//! Copies a leg's audio to its taps as continuous 20 ms µ-law frames, and takes their speech.
+//!
+//! There is no jitter buffer, because a voice agent needs low latency more than even spacing.
+
+use std::sync::Arc;
+
+use yunling_switch_contract::{Codec, TAP_FRAME, Tap, TapTrack};
+
+use super::g711;
+use super::heard::{Heard, Said, What};
+
+/// After this many samples without a packet (100 ms), the peer has paused and silence is supplied.
+const PAUSE: usize = 800;
+/// A packet at most this many samples behind its successor (1 s) was reordered, and is dropped.
+const REORDERED: i32 = 8_000;
+
+pub(super) struct Taps {
+    taps: Vec<Arc<dyn Tap>>,
+    inbound: Framer,
+    outbound: Framer,
+}
+
+/// Cuts one track into frames.
+struct Framer {
+    track: TapTrack,
+    frame: [u8; TAP_FRAME],
+    filled: usize,
+    /// The SSRC and timestamp that continue the last packet.
+    expected: Option<(u32, u32)>,
+    /// Samples of time since the last audio.
+    idle: usize,
+}
+
+impl Taps {
+    /// Keeps partial frames, so that a remaining tap notices no change.
+    pub(super) fn replace(old: Option<Box<Self>>, taps: Vec<Arc<dyn Tap>>) -> Option<Box<Self>> {
+        let (inbound, outbound) = match old {
+            Some(old) => (old.inbound, old.outbound),
+            None => (Framer::new(TapTrack::Inbound), Framer::new(TapTrack::Outbound)),
+        };
+        (!taps.is_empty()).then(|| Box::new(Self { taps, inbound, outbound }))
+    }
+
+    /// Takes packets that the peer sent, or that are relayed to it.
+    pub(super) fn packets(&mut self, track: TapTrack, heard: &Heard) {
+        let framer = match track {
+            TapTrack::Inbound => &mut self.inbound,
+            TapTrack::Outbound => &mut self.outbound,
+        };
+        for (said, payload) in heard.packets() {
+            framer.packet(said, payload, &self.taps);
+        }
+    }
+
+    /// Takes a frame that the leg itself has produced.
+    pub(super) fn sent(&mut self, payload: &[u8], codec: Codec) {
+        self.outbound.expected = None;
+        self.outbound.audio(payload, codec, &self.taps);
+    }
+
+    /// Advances by one frame of the leg. Voice activity detection needs to hear the pauses.
+    pub(super) fn tick(&mut self, samples: usize) {
+        for framer in [&mut self.inbound, &mut self.outbound] {
+            framer.idle = framer.idle.saturating_add(samples);
+            if framer.idle > PAUSE {
+                // The first time, this includes the wait.
+                let owed = if framer.idle - samples <= PAUSE { PAUSE } else { samples };
+                framer.expected = None;
+                framer.silence(owed, &self.taps);
+            }
+        }
+    }
+
+    /// Fills the start of a frame with a tap's speech, and returns the number of samples.
+    pub(super) fn speak(&self, frame: &mut [u8], codec: Codec) -> usize {
+        let mut lengths = self.taps.iter().map(|tap| tap.speak(frame));
+        let filled = lengths.find(|filled| *filled > 0).unwrap_or(0).min(frame.len());
+        let codes = g711::translation(Codec::Pcmu, codec);
+        frame[..filled].iter_mut().for_each(|code| *code = codes[usize::from(*code)]);
+        filled
+    }
+}
+
+impl Framer {
+    fn new(track: TapTrack) -> Self {
+        Self { track, frame: [0; TAP_FRAME], filled: 0, expected: None, idle: 0 }
+    }
+
+    fn packet(&mut self, said: &Said, payload: &[u8], taps: &[Arc<dyn Tap>]) {
+        let What::Audio(codec) = said.what else { return };
+        if let Some((_, expected)) = self.expected.filter(|(ssrc, _)| *ssrc == said.ssrc) {
+            let gap = said.timestamp.wrapping_sub(expected).cast_signed();
+            match usize::try_from(gap) {
+                Ok(lost @ ..=PAUSE) => self.silence(lost, taps),
+                // A peer whose timestamps advance slowly is still heard.
+                Err(_) if (-REORDERED..-(payload.len() as i32)).contains(&gap) => return,
+                _ => {}
+            }
+        }
+        self.expected = Some((said.ssrc, said.timestamp.wrapping_add(payload.len() as u32)));
+        self.audio(payload, codec, taps);
+    }
+
+    fn audio(&mut self, payload: &[u8], codec: Codec, taps: &[Arc<dyn Tap>]) {
+        let codes = g711::translation(codec, Codec::Pcmu);
+        self.idle = 0;
+        self.push(payload.iter().map(|code| codes[usize::from(*code)]), taps);
+    }
+
+    fn silence(&mut self, samples: usize, taps: &[Arc<dyn Tap>]) {
+        self.push(std::iter::repeat_n(Codec::Pcmu.silence(), samples), taps);
+    }
+
+    fn push(&mut self, codes: impl Iterator<Item = u8>, taps: &[Arc<dyn Tap>]) {
+        for code in codes {
+            self.frame[self.filled] = code;
+            self.filled = (self.filled + 1) % TAP_FRAME;
+            if self.filled == 0 {
+                taps.iter().for_each(|tap| tap.hear(self.track, &self.frame));
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use parking_lot::Mutex;
+
+    use super::*;
+
+    const SILENT: u8 = 0xff;
+
+    /// Keeps the inbound samples, and always says the same code.
+    #[derive(Debug, Default)]
+    struct Probe(Mutex<Vec<u8>>);
+
+    impl Tap for Probe {
+        fn hear(&self, track: TapTrack, frame: &[u8; TAP_FRAME]) {
+            if track == TapTrack::Inbound {
+                self.0.lock().extend(frame);
+            }
+        }
+
+        fn speak(&self, frame: &mut [u8]) -> usize {
+            frame[..100].fill(0x10);
+            100
+        }
+    }
+
+    impl Probe {
+        /// Each run of equal samples, with its length.
+        fn runs(&self) -> Vec<(u8, usize)> {
+            self.0.lock().chunk_by(|a, b| a == b).map(|run| (run[0], run.len())).collect()
+        }
+    }
+
+    fn tapped() -> (Arc<Probe>, Box<Taps>) {
+        let probe = Arc::new(Probe::default());
+        (Arc::clone(&probe), Taps::replace(None, vec![probe]).unwrap())
+    }
+
+    fn receive(taps: &mut Taps, timestamp: u32, code: u8, samples: usize) {
+        let mut said = Said::for_test(1, 0, timestamp);
+        said.what = What::Audio(Codec::Pcmu);
+        taps.inbound.packet(&said, &vec![code; samples], &taps.taps);
+    }
+
+    #[test]
+    fn packets_of_any_length_become_frames() {
+        let (probe, mut taps) = tapped();
+        receive(&mut taps, 0, 1, 240);
+        assert_eq!(probe.runs(), [(1, 160)]);
+        receive(&mut taps, 240, 2, 240);
+        assert_eq!(probe.runs(), [(1, 240), (2, 240)]);
+    }
+
+    #[test]
+    fn loss_becomes_silence_and_a_late_packet_is_dropped() {
+        let (probe, mut taps) = tapped();
+        for (timestamp, code) in [(0, 1), (320, 3), (160, 2), (480, 4)] {
+            receive(&mut taps, timestamp, code, 160);
+        }
+        assert_eq!(probe.runs(), [(1, 160), (SILENT, 160), (3, 160), (4, 160)]);
+    }
+
+    #[test]
+    fn a_pause_is_as_long_as_the_time() {
+        let (probe, mut taps) = tapped();
+        receive(&mut taps, 0, 1, 160);
+        (0..50).for_each(|_| taps.tick(160));
+        receive(&mut taps, 8_000, 2, 160);
+        assert_eq!(probe.runs(), [(1, 160), (SILENT, 7_840), (2, 160)]);
+    }
+
+    #[test]
+    fn speech_is_converted_to_the_codec_of_the_leg() {
+        let mut frame = [0; 160];
+        assert_eq!(tapped().1.speak(&mut frame, Codec::Pcma), 100);
+        let (heard, said) =
+            (g711::linear(Codec::Pcma)[usize::from(frame[0])], g711::linear(Codec::Pcmu)[0x10]);
+        assert!((heard - said).abs() < 1_024, "{heard} for {said}");
+    }
+}
