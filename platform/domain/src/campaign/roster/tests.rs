@@ -1,0 +1,155 @@
+#![expect(clippy::unwrap_used, reason = "tests")]
+use super::*;
+use crate::Lang;
+use crate::campaign::ContentTemplate;
+
+fn contents() -> CampaignContents {
+    let item = |kind: &str, content: &str| ContentTemplate {
+        kind: kind.to_owned(),
+        content: content.to_owned(),
+        lang: Lang::Zh,
+    };
+    CampaignContents {
+        keeps_columns: false,
+        contents: vec![item("voice", "{greeting}.wav"), item("money", "{金额}")],
+        times: 1,
+        finish_key: None,
+        repeat_key: None,
+        finish_voice: None,
+    }
+}
+
+fn read_it(text: &str) -> Result<Roster, RosterError> {
+    read(text, &contents(), |name| name == "hello.wav", 20)
+}
+
+#[test]
+fn every_row_is_taken_or_comes_back_with_its_reason() {
+    let text = "\u{feff}姓名,手机号,greeting,金额,userdata,area\r\n\
+        甲,138 0010 0001,hello,12.50,order-1,021\r\n\
+        乙,+8613800100001,hello,1,,\r\n\
+        丙,13800100002,hello,1\r\n\
+        丁,95588,hello,1,,\r\n\
+        戊,13800100003,goodbye,1,,\r\n\
+        己,13800100004,hello,much,,\r\n\
+        庚,13800100005,hello,,,\r\n\
+        辛,13800100006,hello,1,,21\r\n\
+        壬,13800100007,hello,1,,,more\r\n\
+        癸,110,hello,1,,\r\n\
+        \"子\"x,13800100008,hello,1,,\r\n";
+    let roster = read_it(text).unwrap();
+    let taken: Vec<&str> = roster.entries.iter().map(|entry| entry.number.national()).collect();
+    assert_eq!(taken, ["13800100001", "13800100002"]);
+    assert_eq!(roster.duplicates, 1);
+    let first = &roster.entries[0];
+    assert_eq!(first.variables["金额"], "12.50");
+    assert_eq!((first.userdata.as_deref(), first.area.as_deref()), (Some("order-1"), Some("021")));
+    assert_eq!(roster.entries[1].userdata, None);
+    let reasons: Vec<(u32, &str)> =
+        roster.rejected.iter().map(|row| (row.line, row.reason.as_str())).collect();
+    let expected = [
+        (5, "service"),
+        (6, "no file \"goodbye.wav\""),
+        (7, "contents[1]"),
+        (8, "金额: the value is empty"),
+        (9, "area code"),
+        (10, "expected 6 fields, found 7"),
+        (11, ""),
+        (12, "closing quote"),
+    ];
+    assert_eq!(reasons.len(), expected.len(), "{reasons:?}");
+    for ((line, reason), (expected_line, said)) in reasons.into_iter().zip(expected) {
+        assert!(line == expected_line && reason.contains(said), "{line}: {reason}");
+    }
+    assert_eq!(roster.rejected[1].row, "戊,13800100003,goodbye,1,,");
+    assert_eq!(roster.rejected[5].row, "\"壬,13800100007,hello,1,,,more\",,,,,");
+    assert_eq!(roster.rejected[7].row, "\"\"\"子\"\"x,13800100008,hello,1,,\",,,,,");
+}
+
+#[test]
+fn an_untidy_file_gives_the_same_entries() {
+    let clean = read_it("to,greeting,金额,userdata\n13800100001,hello,1,a\n").unwrap();
+    assert_eq!(clean.entries.len(), 1);
+    for text in [
+        "to,greeting,金额,userdata\r13800100001,hello,1,a\r",
+        "一月名单\t\t\n\t\t\n手机号码\tGREETING\t金额\tUserData\n'13800100001\thello\t1\ta\n\t\t\n",
+        "催缴电话\n*手机号（必填）,greeting,金额,userdata\n13800100001.0,hello,1,a,,\n",
+        "家长电话,greeting,金额,userdata\n138-0010-0001,hello,1,a\n",
+        "Mobile;greeting;金额;userdata\n=\"13800100001\";hello;1;a",
+    ] {
+        let roster = read_it(text).unwrap();
+        assert_eq!((&roster.entries, roster.rejected.len()), (&clean.entries, 0), "{text:?}");
+    }
+}
+
+#[test]
+fn an_amount_that_a_comma_has_split_is_rejected() {
+    // The column after the amount, the ends of the rows, and how many are rejected.
+    let cases: [(&str, &[&str], usize); 11] = [
+        (",备注", &["1,234.50", "8"], 1),
+        (",备注", &["1,200"], 1),
+        (",姓名", &["¥1,234.50"], 1),
+        (",姓名", &["1,200", "8,甲"], 1),
+        (",余额", &["1,234.50,"], 1),
+        ("", &["1,234.50"], 1),
+        (",", &["1,200"], 1),
+        (",备注", &["\"1,234.50\",301", "1.00,234.50"], 0),
+        (",房间", &["8,301", "9,302"], 0),
+        (",余额", &["8,234.50"], 0),
+        (",面积", &["8,120.5", "8,89.5"], 0),
+    ];
+    for (next, ends, rejected) in cases {
+        let rows = ends.iter().enumerate().map(|(n, end)| format!("1380010000{n},hello,{end}\n"));
+        let text = format!("to,greeting,金额{next}\n{}", rows.collect::<String>());
+        let roster = read_it(&text).unwrap();
+        assert_eq!(roster.rejected.len(), rejected, "{text}");
+        assert!(roster.rejected.iter().all(|row| row.reason.contains("comma")), "{text}");
+    }
+}
+
+#[test]
+fn rows_that_were_not_taken_are_a_list_again() {
+    let text = "号码,greeting,金额,userdata\n\
+        +86 138 0010 0001,hello,much,@a\n\
+        138,hello,1,\"b,c\"\n";
+    let first = read_it(text).unwrap();
+    let rows = first.rejected.iter().map(|row| format!("{},why,{}\r\n", row.row, row.line));
+    let heads = REJECTED_HEADS.join(",");
+    let file = format!("{},{heads}\r\n{}", first.head, rows.collect::<String>());
+    assert!(file.starts_with("号码,greeting,金额,userdata,rejectedReason,rejectedLine\r\n"));
+    assert_eq!(read_it(&file).unwrap(), first, "without those columns a second time");
+
+    let corrected = read_it(&file.replace("much", "2")).unwrap();
+    assert_eq!(corrected.rejected.len(), 1);
+    let entry = &corrected.entries[0];
+    assert_eq!((entry.number.national(), entry.userdata.as_deref()), ("13800100001", Some("@a")));
+}
+
+#[test]
+fn a_file_that_is_none_is_refused_as_a_whole() {
+    let long = format!("to,greeting,金额\n{}", "x\n".repeat(21));
+    let cases = [
+        ("", RosterError::Empty),
+        ("name,greeting,金额\n", RosterError::NoNumbers),
+        ("业务员电话,业主手机,greeting,金额\n", RosterError::NoNumbers),
+        ("to,to,greeting,金额\n", RosterError::SameName("to".to_owned())),
+        ("to,greeting\n", RosterError::NoColumn("金额".to_owned())),
+        (long.as_str(), RosterError::TooLong { limit: 20 }),
+    ];
+    for (text, expected) in cases {
+        assert_eq!(read_it(text), Err(expected), "{text:?}");
+    }
+    assert!(read_it("To,greeting,金额").unwrap().entries.is_empty());
+}
+
+#[test]
+fn a_flow_keeps_the_other_columns_as_variables() {
+    let contents = CampaignContents { keeps_columns: true, contents: Vec::new(), ..contents() };
+    let long = "长".repeat(86);
+    let text =
+        format!("姓名,手机号,备注,,userdata\n甲,13800100001,,x,u\n乙,13800100002,{long},,\n");
+    let roster = read(&text, &contents, |_| false, 20).unwrap();
+    let variables = [("姓名", "甲"), ("备注", "")].map(|(name, text)| (name.into(), text.into()));
+    assert_eq!(roster.entries[0].variables, variables.into());
+    assert_eq!(roster.rejected[0].reason, "备注: expected at most 256 bytes");
+}
