@@ -518,6 +518,16 @@ pub fn get_conversation_sip(conversation_id: &str) -> Request<ConversationSip> {
     Request::new("GET", format!("/api/v1/conversations/{}/sip", part(conversation_id)))
 }
 
+/// Start a media stream
+pub fn start_media_stream(conversation_id: &str, body: &NewMediaStream) -> Request<MediaStream> {
+    Request::new("POST", format!("/api/v1/conversations/{}/streams", part(conversation_id))).json(body)
+}
+
+/// Stop a media stream
+pub fn stop_media_stream(conversation_id: &str, stream_sid: &str, body: &MediaStreamHandover) -> Request<()> {
+    Request::new("POST", format!("/api/v1/conversations/{}/streams/{}/stop", part(conversation_id), part(stream_sid))).json(body)
+}
+
 /// Get a conversation's timeline
 pub fn get_timeline(conversation_id: &str) -> Request<ConversationTimeline> {
     Request::new("GET", format!("/api/v1/conversations/{}/timeline", part(conversation_id)))
@@ -546,6 +556,11 @@ pub fn upload_do_not_call() -> Request<UploadedDoNotCall> {
 /// Remove a do-not-call number
 pub fn remove_do_not_call(number: &str) -> Request<()> {
     Request::new("DELETE", format!("/api/v1/do-not-call/{}", part(number)))
+}
+
+/// Dial a customer into a flow
+pub fn create_flow_call(body: &NewFlowCall) -> Request<AcceptedFlowCall> {
+    Request::new("POST", "/api/v1/flow-calls".to_owned()).json(body)
 }
 
 /// Simulate a call through a flow

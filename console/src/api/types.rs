@@ -18,6 +18,15 @@ pub struct Acceptance {
     pub token: String,
 }
 
+/// A stored flow call.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AcceptedFlowCall {
+    /// The conversation ID.
+    #[serde(rename = "conversationSid")]
+    pub conversation_sid: String,
+}
+
 /// A stored queue call.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -936,6 +945,24 @@ pub struct CallDay {
     pub talk_s: u64,
 }
 
+/// Where a call goes. Set exactly one field.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CallDestination {
+    /// An agent's number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub agent: Option<String>,
+    /// A flow's name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub flow: Option<String>,
+    /// An external number.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub number: Option<String>,
+    /// A queue's name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub queue: Option<String>,
+}
+
 /// A leg of a call detail record.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -989,7 +1016,7 @@ pub struct CallDetailRecord {
     /// The click-to-call hang-up reason, `0` to `5`.
     #[serde(rename = "byeType")]
     pub bye_type: String,
-    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
     #[serde(rename = "callType")]
     pub call_type: String,
     /// The legs, newest first.
@@ -1102,10 +1129,12 @@ pub enum CallType {
     Agent,
     #[serde(rename = "queue")]
     Queue,
+    #[serde(rename = "flow")]
+    Flow,
 }
 
 impl CallType {
-    pub const ALL: &[Self] = &[Self::Notice, Self::Captcha, Self::Batch, Self::Click, Self::Campaign, Self::Inbound, Self::Agent, Self::Queue];
+    pub const ALL: &[Self] = &[Self::Notice, Self::Captcha, Self::Batch, Self::Click, Self::Campaign, Self::Inbound, Self::Agent, Self::Queue, Self::Flow];
 
     pub fn as_str(self) -> &'static str {
         match self {
@@ -1117,6 +1146,7 @@ impl CallType {
             Self::Inbound => "inbound",
             Self::Agent => "agent",
             Self::Queue => "queue",
+            Self::Flow => "flow",
         }
     }
 }
@@ -1125,7 +1155,7 @@ impl CallType {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct CallTypeUsage {
-    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. Empty if
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`. Empty if
     /// unknown.
     #[serde(rename = "callType")]
     pub call_type: String,
@@ -2684,7 +2714,7 @@ pub struct FailedConversation {
     pub at: String,
     #[serde(rename = "conversationId")]
     pub conversation_id: String,
-    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
     pub kind: String,
     pub reason: Bilingual,
     /// The number that was not reached.
@@ -2750,8 +2780,8 @@ pub struct FlowEvent {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub say: Option<Vec<FlowSpeech>>,
     pub step: String,
-    /// `step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `queue`, `queue_left`,
-    /// `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
+    /// `step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `stream`, `stream_failed`,
+    /// `queue`, `queue_left`, `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
     pub r#type: String,
 }
 
@@ -2759,13 +2789,15 @@ pub struct FlowEvent {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct FlowInput {
-    /// `error` for an `ask`; `no_answer` for a transfer; `full`, `late` or `nobody` for a queue.
+    /// `error` for an `ask` or a stream; `no_answer` for a transfer; `full`, `late` or `nobody` for a
+    /// queue.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub fail: Option<String>,
     /// Keys, pressed without waiting for prompts between them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keys: Option<String>,
-    /// The reply to an `ask` step: `{"next": "step", "keep": {"name": "value"}}`.
+    /// The reply to an `ask` step, or the handover of a `stream` step:
+    /// `{"next": "step", "keep": {"name": "value"}}`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reply: Option<serde_json::Value>,
     /// The caller presses nothing.
@@ -2820,7 +2852,7 @@ pub struct FlowRollback {
 pub struct FlowSimulation {
     pub events: Vec<FlowEvent>,
     pub flow: String,
-    /// `keys`, `ask`, `queue`, `transfer`, `voicemail` or `ended`.
+    /// `keys`, `ask`, `stream`, `queue`, `transfer`, `voicemail` or `ended`.
     pub state: String,
     pub step: String,
     /// The URL, queue, agent or number that the call waits for.
@@ -3223,7 +3255,7 @@ pub struct LiveConversation {
     /// The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
-    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
     pub kind: String,
     /// The node that runs it.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -3445,6 +3477,30 @@ pub struct MediaResources {
     #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
     pub next_cursor: Option<String>,
     pub resources: Vec<MediaResource>,
+}
+
+/// A connected stream.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct MediaStream {
+    /// The `streamSid` of its messages.
+    #[serde(rename = "streamSid")]
+    pub stream_sid: String,
+}
+
+/// What follows a two-way stream. Without fields, the call continues as if the server had closed it.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct MediaStreamHandover {
+    /// Call variables to set, for later steps and the screen pop.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub keep: Option<std::collections::BTreeMap<String, String>>,
+    /// One of the `next` steps of the flow's `stream` step.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+    /// A destination. Takes precedence over `next`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub to: Option<CallDestination>,
 }
 
 /// A warning about an audio file.
@@ -3682,7 +3738,7 @@ pub struct NewCampaign {
     #[serde(rename = "cdrUrl", skip_serializing_if = "Option::is_none")]
     pub cdr_url: Option<String>,
     /// The message, as in a voice notification. `{name}` in a `content` is replaced by the contact
-    /// list's `name` column. Required unless `queue` is set.
+    /// list's `name` column. Required unless `queue` or `flow` is set.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contents: Option<Vec<CampaignContent>>,
     /// Makes the campaign recurring: minute, hour, day of month, month and day of week, in `zone`. Each
@@ -3701,6 +3757,10 @@ pub struct NewCampaign {
     /// The audio file played after the confirmation key.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub finishvoice: Option<String>,
+    /// Starts customers who answer in this flow, instead of playing `contents`. The contact list's
+    /// columns become call variables.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub flow: Option<String>,
     /// Dates without calls, in the callee's time zone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub holidays: Option<Vec<String>>,
@@ -3769,6 +3829,32 @@ pub struct NewDoNotCall {
     pub number: String,
 }
 
+/// A customer to dial into a flow.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct NewFlowCall {
+    /// The application.
+    #[serde(rename = "appSid")]
+    pub app_sid: String,
+    /// The flow that starts when the customer answers.
+    pub flow: String,
+    /// The caller ID. Default: the application's first.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
+    /// A pool to choose the caller ID from.
+    #[serde(rename = "fromPool", skip_serializing_if = "Option::is_none")]
+    pub from_pool: Option<String>,
+    /// The customer's number.
+    pub to: String,
+    /// Returned in events and the CDR. At most 256 bytes.
+    #[serde(rename = "userData", skip_serializing_if = "Option::is_none")]
+    pub user_data: Option<String>,
+    /// Call variables for prompts, branches, media streams and the screen pop. At most 64, with names of
+    /// up to 64 bytes and values of up to 256.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub variables: Option<std::collections::BTreeMap<String, String>>,
+}
+
 /// The user to invite.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -3779,6 +3865,26 @@ pub struct NewInvitation {
     pub name: Option<String>,
     /// The user's role. It cannot exceed your own permissions.
     pub role: Role,
+}
+
+/// A WebSocket server that speaks the Twilio Media Streams protocol.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct NewMediaStream {
+    /// Whether the call continues while the server listens to both directions. Default: false.
+    #[serde(rename = "listenOnly", skip_serializing_if = "Option::is_none")]
+    pub listen_only: Option<bool>,
+    /// The maximum duration of a two-way stream, in seconds. Default: 1800.
+    #[serde(rename = "maxS", skip_serializing_if = "Option::is_none")]
+    pub max_s: Option<u32>,
+    /// Where the caller goes if a two-way stream breaks or reaches `maxS`. Default: hang up.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub otherwise: Option<CallDestination>,
+    /// Sent in `customParameters`. At most 64, with names of up to 64 bytes and values of up to 256.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub parameters: Option<std::collections::BTreeMap<String, String>>,
+    /// A `ws://` or `wss://` URL.
+    pub url: String,
 }
 
 /// A password change.
@@ -5067,12 +5173,39 @@ pub struct StepDocument {
     /// Puts the caller in a queue.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue: Option<QueueStepDocument>,
+    /// Connects the call to a WebSocket, such as a voice agent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stream: Option<StreamStepDocument>,
     /// Transfers the call.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub transfer: Option<TransferStepDocument>,
     /// Records a voicemail.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub voicemail: Option<VoicemailStepDocument>,
+}
+
+/// Connects the call to a WebSocket server that speaks the Twilio Media Streams protocol.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct StreamStepDocument {
+    /// Whether the flow continues at once, while the server listens until the call ends. Default: false.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub listen_only: Option<bool>,
+    /// The maximum duration of a two-way stream, in seconds. Default: 1800.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub max_s: Option<i64>,
+    /// The steps that the server may choose. The first is the default.
+    pub next: Vec<String>,
+    /// The next step if the stream fails, breaks or reaches `max_s`.
+    pub otherwise: String,
+    /// Sent in `customParameters`, with the call's variables. At most 64.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub parameters: Option<std::collections::BTreeMap<String, String>>,
+    /// The server's `ws://` or `wss://` URL.
+    pub url: String,
+    /// The connection timeout, in seconds. Default: 5.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub wait_s: Option<i64>,
 }
 
 /// The platform's status.
@@ -5195,7 +5328,7 @@ pub struct TimelineHead {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<String>,
     pub id: String,
-    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
+    /// `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
     pub kind: String,
     /// The failure reason.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -1981,6 +1981,42 @@ class Operations:
             query={"format": format},
         )
 
+    def start_media_stream(
+        self,
+        conversation_id: str,
+        body: t.NewMediaStream,
+    ) -> t.MediaStream:
+        """Start a media stream
+
+        Connects an answered call to a WebSocket, and responds once it is connected. If that fails, the
+        call is unchanged. Any call can have a listen-only stream. A two-way stream needs a contact
+        centre call, and takes the customer out of their flow, queue or conversation with an agent. A
+        conversation has at most 4 streams. Requires the `calls:dial`, `calls:read` and `recordings:read`
+        scopes.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/conversations/{part(conversation_id)}/streams",
+            json=body,
+        )
+
+    def stop_media_stream(
+        self,
+        conversation_id: str,
+        stream_sid: str,
+        body: t.MediaStreamHandover,
+    ) -> None:
+        """Stop a media stream
+
+        Ends a stream that a flow or the API started. For a two-way stream, the body can hand the caller
+        over. Requires the `calls:dial` and `calls:read` scopes.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/conversations/{part(conversation_id)}/streams/{part(stream_sid)}/stop",
+            json=body,
+        )
+
     def get_timeline(
         self,
         conversation_id: str,
@@ -2082,6 +2118,28 @@ class Operations:
         return self._transport.json(
             "DELETE",
             f"/api/v1/do-not-call/{part(number)}",
+        )
+
+    def create_flow_call(
+        self,
+        body: t.NewFlowCall,
+        *,
+        idempotency_key: str | None = None,
+    ) -> t.AcceptedFlowCall:
+        """Dial a customer into a flow
+
+        The call waits for a line like a voice notification, and the do-not-call list and frequency caps
+        apply. Requires the `calls:dial` scope.
+
+        :param idempotency_key: Repeated with the same key, even by another process, it
+            creates nothing twice. One is made up where none is given.
+        """
+        return self._transport.json(
+            "POST",
+            "/api/v1/flow-calls",
+            json=body,
+            creates=True,
+            idempotency_key=idempotency_key,
         )
 
     def simulate_flow(

@@ -25,6 +25,12 @@ class Acceptance(TypedDict):
     """The value after `#token=` in the link."""
 
 
+class AcceptedFlowCall(TypedDict):
+    """A stored flow call."""
+    conversationSid: str
+    """The conversation ID."""
+
+
 class AcceptedQueueCall(TypedDict):
     """A stored queue call."""
     conversationSid: str
@@ -682,6 +688,18 @@ class CallDay(TypedDict):
     talkS: int
 
 
+class CallDestination(TypedDict):
+    """Where a call goes. Set exactly one field."""
+    agent: NotRequired[str]
+    """An agent's number."""
+    flow: NotRequired[str]
+    """A flow's name."""
+    number: NotRequired[str]
+    """An external number."""
+    queue: NotRequired[str]
+    """A queue's name."""
+
+
 # A leg of a call detail record.
 CallDetailLeg = TypedDict(
     "CallDetailLeg",
@@ -724,7 +742,7 @@ class CallDetailRecord(TypedDict):
     byeType: str
     """The click-to-call hang-up reason, `0` to `5`."""
     callType: str
-    """`notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`."""
+    """`notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`."""
     cdrs: list[CallDetailLeg]
     """The legs, newest first."""
     conversationSid: str
@@ -803,7 +821,7 @@ CallRecord = TypedDict(
 class CallTypeUsage(TypedDict):
     """The usage of one call type."""
     callType: str
-    """`notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. Empty if
+    """`notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`. Empty if
     unknown.
     """
     usage: UsageCounts
@@ -1810,7 +1828,7 @@ class FailedConversation(TypedDict):
     at: str
     conversationId: str
     kind: str
-    """`notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`."""
+    """`notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`."""
     reason: Bilingual
     to: str
     """The number that was not reached."""
@@ -1860,19 +1878,23 @@ class FlowEvent(TypedDict):
     say: NotRequired[list[FlowSpeech]]
     step: str
     type: str
-    """`step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `queue`, `queue_left`,
-    `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
+    """`step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `stream`, `stream_failed`,
+    `queue`, `queue_left`, `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
     """
 
 
 class FlowInput(TypedDict):
     """What happens next. Give exactly one field."""
     fail: NotRequired[str]
-    """`error` for an `ask`; `no_answer` for a transfer; `full`, `late` or `nobody` for a queue."""
+    """`error` for an `ask` or a stream; `no_answer` for a transfer; `full`, `late` or `nobody` for a
+    queue.
+    """
     keys: NotRequired[str]
     """Keys, pressed without waiting for prompts between them."""
     reply: NotRequired[Any]
-    """The reply to an `ask` step: `{"next": "step", "keep": {"name": "value"}}`."""
+    """The reply to an `ask` step, or the handover of a `stream` step:
+    `{"next": "step", "keep": {"name": "value"}}`.
+    """
     timeout: NotRequired[bool]
     """The caller presses nothing."""
 
@@ -1913,7 +1935,7 @@ class FlowSimulation(TypedDict):
     events: list[FlowEvent]
     flow: str
     state: str
-    """`keys`, `ask`, `queue`, `transfer`, `voicemail` or `ended`."""
+    """`keys`, `ask`, `stream`, `queue`, `transfer`, `voicemail` or `ended`."""
     step: str
     target: NotRequired[str]
     """The URL, queue, agent or number that the call waits for."""
@@ -2183,7 +2205,7 @@ LiveConversation = TypedDict(
         "conversationId": 'str',
         # The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
         "from": 'NotRequired[str]',
-        # `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
+        # `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
         "kind": 'str',
         # The node that runs it.
         "node": 'NotRequired[str]',
@@ -2352,6 +2374,22 @@ class MediaResources(TypedDict):
     resources: list[MediaResource]
 
 
+class MediaStream(TypedDict):
+    """A connected stream."""
+    streamSid: str
+    """The `streamSid` of its messages."""
+
+
+class MediaStreamHandover(TypedDict):
+    """What follows a two-way stream. Without fields, the call continues as if the server had closed it."""
+    keep: NotRequired[dict[str, str]]
+    """Call variables to set, for later steps and the screen pop."""
+    next: NotRequired[str]
+    """One of the `next` steps of the flow's `stream` step."""
+    to: NotRequired[CallDestination]
+    """A destination. Takes precedence over `next`."""
+
+
 class MediaWarning(TypedDict):
     """A warning about an audio file."""
     code: str
@@ -2512,7 +2550,7 @@ class NewCampaign(TypedDict):
     """
     contents: NotRequired[list[CampaignContent]]
     """The message, as in a voice notification. `{name}` in a `content` is replaced by the contact
-    list's `name` column. Required unless `queue` is set.
+    list's `name` column. Required unless `queue` or `flow` is set.
     """
     cron: NotRequired[str]
     """Makes the campaign recurring: minute, hour, day of month, month and day of week, in `zone`. Each
@@ -2526,6 +2564,10 @@ class NewCampaign(TypedDict):
     """The confirmation key."""
     finishvoice: NotRequired[str]
     """The audio file played after the confirmation key."""
+    flow: NotRequired[str]
+    """Starts customers who answer in this flow, instead of playing `contents`. The contact list's
+    columns become call variables.
+    """
     holidays: NotRequired[list[str]]
     """Dates without calls, in the callee's time zone."""
     inheritedCdrUrl: NotRequired[str]
@@ -2572,6 +2614,29 @@ class NewDoNotCall(TypedDict):
     """The phone number, in any format."""
 
 
+# A customer to dial into a flow.
+NewFlowCall = TypedDict(
+    "NewFlowCall",
+    {
+        # The application.
+        "appSid": 'str',
+        # The flow that starts when the customer answers.
+        "flow": 'str',
+        # The caller ID. Default: the application's first.
+        "from": 'NotRequired[str]',
+        # A pool to choose the caller ID from.
+        "fromPool": 'NotRequired[str]',
+        # The customer's number.
+        "to": 'str',
+        # Returned in events and the CDR. At most 256 bytes.
+        "userData": 'NotRequired[str]',
+        # Call variables for prompts, branches, media streams and the screen pop. At most 64, with names of
+        # up to 64 bytes and values of up to 256.
+        "variables": 'NotRequired[dict[str, str]]',
+    },
+)
+
+
 class NewInvitation(TypedDict):
     """The user to invite."""
     email: str
@@ -2579,6 +2644,20 @@ class NewInvitation(TypedDict):
     """A display name."""
     role: Role
     """The user's role. It cannot exceed your own permissions."""
+
+
+class NewMediaStream(TypedDict):
+    """A WebSocket server that speaks the Twilio Media Streams protocol."""
+    listenOnly: NotRequired[bool]
+    """Whether the call continues while the server listens to both directions. Default: false."""
+    maxS: NotRequired[int]
+    """The maximum duration of a two-way stream, in seconds. Default: 1800."""
+    otherwise: NotRequired[CallDestination]
+    """Where the caller goes if a two-way stream breaks or reaches `maxS`. Default: hang up."""
+    parameters: NotRequired[dict[str, str]]
+    """Sent in `customParameters`. At most 64, with names of up to 64 bytes and values of up to 256."""
+    url: str
+    """A `ws://` or `wss://` URL."""
 
 
 class NewPassword(TypedDict):
@@ -3395,10 +3474,30 @@ class StepDocument(TypedDict):
     """Plays a message."""
     queue: NotRequired[QueueStepDocument]
     """Puts the caller in a queue."""
+    stream: NotRequired[StreamStepDocument]
+    """Connects the call to a WebSocket, such as a voice agent."""
     transfer: NotRequired[TransferStepDocument]
     """Transfers the call."""
     voicemail: NotRequired[VoicemailStepDocument]
     """Records a voicemail."""
+
+
+class StreamStepDocument(TypedDict):
+    """Connects the call to a WebSocket server that speaks the Twilio Media Streams protocol."""
+    listen_only: NotRequired[bool]
+    """Whether the flow continues at once, while the server listens until the call ends. Default: false."""
+    max_s: NotRequired[int]
+    """The maximum duration of a two-way stream, in seconds. Default: 1800."""
+    next: list[str]
+    """The steps that the server may choose. The first is the default."""
+    otherwise: str
+    """The next step if the stream fails, breaks or reaches `max_s`."""
+    parameters: NotRequired[dict[str, str]]
+    """Sent in `customParameters`, with the call's variables. At most 64."""
+    url: str
+    """The server's `ws://` or `wss://` URL."""
+    wait_s: NotRequired[int]
+    """The connection timeout, in seconds. Default: 5."""
 
 
 class SystemStatus(TypedDict):
@@ -3450,7 +3549,7 @@ TimelineHead = TypedDict(
         # The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown.
         "from": 'NotRequired[str]',
         "id": 'str',
-        # `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`.
+        # `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`.
         "kind": 'str',
         # The failure reason.
         "reason": 'NotRequired[Bilingual]',
@@ -4147,7 +4246,7 @@ CallCause = Literal["completed", "no-answer", "time-out", "failed"]
 
 
 # The call type.
-CallType = Literal["notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue"]
+CallType = Literal["notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue", "flow"]
 
 
 # The state of a number that is not done, or the outcome of one that is.

@@ -2197,6 +2197,48 @@ export class Operations {
   }
 
   /**
+   * Start a media stream
+   *
+   * Connects an answered call to a WebSocket, and responds once it is connected. If that fails, the
+   * call is unchanged. Any call can have a listen-only stream. A two-way stream needs a contact
+   * centre call, and takes the customer out of their flow, queue or conversation with an agent. A
+   * conversation has at most 4 streams. Requires the `calls:dial`, `calls:read` and `recordings:read`
+   * scopes.
+   */
+  startMediaStream(
+    conversationId: string,
+    body: t.NewMediaStream,
+    options?: CallOptions,
+  ): Promise<t.MediaStream> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/conversations/${part(conversationId)}/streams`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
+   * Stop a media stream
+   *
+   * Ends a stream that a flow or the API started. For a two-way stream, the body can hand the caller
+   * over. Requires the `calls:dial` and `calls:read` scopes.
+   */
+  stopMediaStream(
+    conversationId: string,
+    streamSid: string,
+    body: t.MediaStreamHandover,
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/conversations/${part(conversationId)}/streams/${part(streamSid)}/stop`,
+      json: body,
+      options,
+    });
+  }
+
+  /**
    * Get a conversation's timeline
    *
    * Returns the ordered history of a queued, active or ended conversation of any type: the request,
@@ -2312,6 +2354,25 @@ export class Operations {
     return this.#transport.json({
       method: "DELETE",
       path: () => `/api/v1/do-not-call/${part(number)}`,
+      options,
+    });
+  }
+
+  /**
+   * Dial a customer into a flow
+   *
+   * The call waits for a line like a voice notification, and the do-not-call list and frequency caps
+   * apply. Requires the `calls:dial` scope.
+   */
+  createFlowCall(
+    body: t.NewFlowCall,
+    options?: CreateOptions,
+  ): Promise<t.AcceptedFlowCall> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/flow-calls`,
+      json: body,
+      creates: true,
       options,
     });
   }

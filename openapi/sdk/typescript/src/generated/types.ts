@@ -12,6 +12,12 @@ export interface Acceptance {
   token: string;
 }
 
+/** A stored flow call. */
+export interface AcceptedFlowCall {
+  /** The conversation ID. */
+  conversationSid: string;
+}
+
 /** A stored queue call. */
 export interface AcceptedQueueCall {
   /** The ID of the queue call, and of its conversation once it is dialled. */
@@ -708,6 +714,18 @@ export interface CallDay {
   talkS: number;
 }
 
+/** Where a call goes. Set exactly one field. */
+export interface CallDestination {
+  /** An agent's number. */
+  agent?: string;
+  /** A flow's name. */
+  flow?: string;
+  /** An external number. */
+  number?: string;
+  /** A queue's name. */
+  queue?: string;
+}
+
 /** A leg of a call detail record. */
 export interface CallDetailLeg {
   /** The number of the agent whose phone was called. */
@@ -748,7 +766,7 @@ export interface CallDetailRecord {
   appSid: string;
   /** The click-to-call hang-up reason, `0` to `5`. */
   byeType: string;
-  /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. */
+  /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`. */
   callType: string;
   /** The legs, newest first. */
   cdrs: CallDetailLeg[];
@@ -824,12 +842,12 @@ export interface CallRecord {
 }
 
 /** The call type. */
-export type CallType = "notice" | "captcha" | "batch" | "click" | "campaign" | "inbound" | "agent" | "queue";
+export type CallType = "notice" | "captcha" | "batch" | "click" | "campaign" | "inbound" | "agent" | "queue" | "flow";
 
 /** The usage of one call type. */
 export interface CallTypeUsage {
   /**
-   * `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. Empty if
+   * `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`. Empty if
    * unknown.
    */
   callType: string;
@@ -1905,7 +1923,7 @@ export interface FailedConversation {
   applicationSid: string;
   at: string;
   conversationId: string;
-  /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. */
+  /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`. */
   kind: string;
   reason: Bilingual;
   /** The number that was not reached. */
@@ -1956,19 +1974,25 @@ export interface FlowEvent {
   say?: FlowSpeech[];
   step: string;
   /**
-   * `step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `queue`, `queue_left`,
-   * `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
+   * `step`, `say`, `key`, `invalid_key`, `timeout`, `ask`, `ask_failed`, `stream`, `stream_failed`,
+   * `queue`, `queue_left`, `transfer`, `transfer_failed`, `voicemail`, `warning` or `hang_up`.
    */
   type: string;
 }
 
 /** What happens next. Give exactly one field. */
 export interface FlowInput {
-  /** `error` for an `ask`; `no_answer` for a transfer; `full`, `late` or `nobody` for a queue. */
+  /**
+   * `error` for an `ask` or a stream; `no_answer` for a transfer; `full`, `late` or `nobody` for a
+   * queue.
+   */
   fail?: string;
   /** Keys, pressed without waiting for prompts between them. */
   keys?: string;
-  /** The reply to an `ask` step: `{"next": "step", "keep": {"name": "value"}}`. */
+  /**
+   * The reply to an `ask` step, or the handover of a `stream` step:
+   * `{"next": "step", "keep": {"name": "value"}}`.
+   */
   reply?: unknown;
   /** The caller presses nothing. */
   timeout?: boolean;
@@ -2012,7 +2036,7 @@ export interface FlowRollback {
 export interface FlowSimulation {
   events: FlowEvent[];
   flow: string;
-  /** `keys`, `ask`, `queue`, `transfer`, `voicemail` or `ended`. */
+  /** `keys`, `ask`, `stream`, `queue`, `transfer`, `voicemail` or `ended`. */
   state: string;
   step: string;
   /** The URL, queue, agent or number that the call waits for. */
@@ -2293,7 +2317,7 @@ export interface LiveConversation {
   conversationId: string;
   /** The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown. */
   from?: string;
-  /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. */
+  /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`. */
   kind: string;
   /** The node that runs it. */
   node?: string;
@@ -2461,6 +2485,22 @@ export interface MediaResources {
   /** The cursor for the next page. Absent on the last page. */
   nextCursor?: string;
   resources: MediaResource[];
+}
+
+/** A connected stream. */
+export interface MediaStream {
+  /** The `streamSid` of its messages. */
+  streamSid: string;
+}
+
+/** What follows a two-way stream. Without fields, the call continues as if the server had closed it. */
+export interface MediaStreamHandover {
+  /** Call variables to set, for later steps and the screen pop. */
+  keep?: Record<string, string>;
+  /** One of the `next` steps of the flow's `stream` step. */
+  next?: string;
+  /** A destination. Takes precedence over `next`. */
+  to?: CallDestination;
 }
 
 /** A warning about an audio file. */
@@ -2639,7 +2679,7 @@ export interface NewCampaign {
   cdrUrl?: string;
   /**
    * The message, as in a voice notification. `{name}` in a `content` is replaced by the contact
-   * list's `name` column. Required unless `queue` is set.
+   * list's `name` column. Required unless `queue` or `flow` is set.
    */
   contents?: CampaignContent[];
   /**
@@ -2655,6 +2695,11 @@ export interface NewCampaign {
   finishkey?: string;
   /** The audio file played after the confirmation key. */
   finishvoice?: string;
+  /**
+   * Starts customers who answer in this flow, instead of playing `contents`. The contact list's
+   * columns become call variables.
+   */
+  flow?: string;
   /** Dates without calls, in the callee's time zone. */
   holidays?: string[];
   /** Returned while `cdrUrl` is inherited. A definition sent with the same URL in both fields inherits. */
@@ -2712,6 +2757,27 @@ export interface NewDoNotCall {
   number: string;
 }
 
+/** A customer to dial into a flow. */
+export interface NewFlowCall {
+  /** The application. */
+  appSid: string;
+  /** The flow that starts when the customer answers. */
+  flow: string;
+  /** The caller ID. Default: the application's first. */
+  from?: string;
+  /** A pool to choose the caller ID from. */
+  fromPool?: string;
+  /** The customer's number. */
+  to: string;
+  /** Returned in events and the CDR. At most 256 bytes. */
+  userData?: string;
+  /**
+   * Call variables for prompts, branches, media streams and the screen pop. At most 64, with names of
+   * up to 64 bytes and values of up to 256.
+   */
+  variables?: Record<string, string>;
+}
+
 /** The user to invite. */
 export interface NewInvitation {
   email: string;
@@ -2719,6 +2785,20 @@ export interface NewInvitation {
   name?: string;
   /** The user's role. It cannot exceed your own permissions. */
   role: Role;
+}
+
+/** A WebSocket server that speaks the Twilio Media Streams protocol. */
+export interface NewMediaStream {
+  /** Whether the call continues while the server listens to both directions. Default: false. */
+  listenOnly?: boolean;
+  /** The maximum duration of a two-way stream, in seconds. Default: 1800. */
+  maxS?: number;
+  /** Where the caller goes if a two-way stream breaks or reaches `maxS`. Default: hang up. */
+  otherwise?: CallDestination;
+  /** Sent in `customParameters`. At most 64, with names of up to 64 bytes and values of up to 256. */
+  parameters?: Record<string, string>;
+  /** A `ws://` or `wss://` URL. */
+  url: string;
 }
 
 /** A password change. */
@@ -3575,10 +3655,30 @@ export interface StepDocument {
   play?: PlayStepDocument;
   /** Puts the caller in a queue. */
   queue?: QueueStepDocument;
+  /** Connects the call to a WebSocket, such as a voice agent. */
+  stream?: StreamStepDocument;
   /** Transfers the call. */
   transfer?: TransferStepDocument;
   /** Records a voicemail. */
   voicemail?: VoicemailStepDocument;
+}
+
+/** Connects the call to a WebSocket server that speaks the Twilio Media Streams protocol. */
+export interface StreamStepDocument {
+  /** Whether the flow continues at once, while the server listens until the call ends. Default: false. */
+  listen_only?: boolean;
+  /** The maximum duration of a two-way stream, in seconds. Default: 1800. */
+  max_s?: number;
+  /** The steps that the server may choose. The first is the default. */
+  next: string[];
+  /** The next step if the stream fails, breaks or reaches `max_s`. */
+  otherwise: string;
+  /** Sent in `customParameters`, with the call's variables. At most 64. */
+  parameters?: Record<string, string>;
+  /** The server's `ws://` or `wss://` URL. */
+  url: string;
+  /** The connection timeout, in seconds. Default: 5. */
+  wait_s?: number;
 }
 
 /** The platform's status. */
@@ -3637,7 +3737,7 @@ export interface TimelineHead {
   /** The caller of a click-to-call, inbound or agent call; otherwise the caller ID shown. */
   from?: string;
   id: string;
-  /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent` or `queue`. */
+  /** `notice`, `captcha`, `batch`, `campaign`, `click`, `inbound`, `agent`, `queue` or `flow`. */
   kind: string;
   /** The failure reason. */
   reason?: Bilingual;
