@@ -50,7 +50,7 @@ async fn the_echo_bot_hears_is_heard_is_interrupted_and_hands_over() {
     caller.hears_only(&[CALLER_HZ]).await;
     caller.tell(json!({ "press": "0" })).await;
     connected((&caller, CALLER_HZ), (&phone, A.hz)).await;
-    assert_eq!(agent.expect("up/1").await["variables"], r#"{"keys":"120"}"#);
+    assert_eq!(agent.expect("up/2").await["variables"], r#"{"keys":"120"}"#);
     caller.hang_up().await;
     talk.record().await;
     assert!(talk.timeline("stream_ended").await[0]["failure"].is_null());

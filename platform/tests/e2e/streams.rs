@@ -83,7 +83,7 @@ async fn a_bot_talks_takes_keys_and_hands_over_with_data() {
     assert_eq!(session.wait_for("stop", 0).await["callSid"], start["callSid"]);
     assert!(session.is_numbered());
     connected((&caller, CALLER_HZ), (&phone, A.hz)).await;
-    assert_eq!(agent.expect("up/1").await["variables"], r#"{"intent":"refund"}"#);
+    assert_eq!(agent.expect("up/2").await["variables"], r#"{"intent":"refund"}"#);
     caller.hang_up().await;
     assert_eq!(talk.record().await["result"], "0");
     assert_has(&talk.timeline("stream_ended").await.into(), json!([{ "failure": null }]));

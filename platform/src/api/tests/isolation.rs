@@ -418,6 +418,11 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
 
         // And it does open to the right one, so that the refusals above mean something.
         let found = outcome(&world, &operation, &own, &basic(ACCOUNT, TOKEN)).await;
+        if operation.id.ends_with("MediaStream") {
+            // The conversation has ended. The `streams` suite tests live ones.
+            assert!(found.starts_with("409"), "{} with the account's token: {found}", operation.id);
+            continue;
+        }
         let expected = if LENT.contains(&operation.id.as_str()) { "lower" } else { "done" };
         assert_eq!(found, expected, "{} with the account's token", operation.id);
         if operation.id == "deleteInboundNumber" {

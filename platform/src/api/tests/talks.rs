@@ -66,9 +66,6 @@ impl Conversations for FakeConversations {
         command: Command,
     ) -> Replying<'a> {
         Box::pin(async move {
-            if matches!(command, Command::StartStream(_) | Command::StopStream(..)) {
-                return Ok(Reply::default());
-            }
             let Command::AddParty(addition) = command else {
                 self.cancelled.lock().push(conversation.to_string());
                 return Ok(Reply::default());

@@ -45,7 +45,7 @@ fn a_stream_holds_the_caller_until_it_chooses_a_step() {
 #[test]
 fn a_stream_hands_over_to_a_queue_with_data() {
     let mut rig = streaming();
-    rig.hand_over(r#"{"to": {"queue": "q"}, "keep": {"id": 42}}"#).rings("a");
+    rig.hand_over(r#"{"to": {"queue": "q"}, "keep": {"id": 42}}"#).rings("a:0");
     assert_eq!(rig.calls[0].machine.variables().unwrap()["id"], "42");
     rig.answer("a").after(120).hears("c0=a, a=c0");
 }
@@ -90,6 +90,6 @@ fn the_api_takes_a_caller_from_a_queue_or_an_agent() {
 fn an_outbound_call_starts_its_flow_at_the_answer() {
     let mut rig = rig(json!({}));
     let (id, customer) = (rig.next_id(), Number::parse_dialable(CUSTOMER).unwrap());
-    rig.start(id, Origin::Flow { customer, flow: "f".into() }).rings("c0");
+    rig.start(id, Origin::Flow { customer, flow: "f".into() }).rings("c0:0");
     rig.answer("c0").hand_over("").hears("c0=done");
 }
