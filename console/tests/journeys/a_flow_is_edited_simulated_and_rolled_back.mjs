@@ -86,4 +86,30 @@ export default async ({ api, application, open, signIn, until, picture }) => {
   await button("新建").click();
   await page.getByRole("heading", { name: "direct" }).waitFor();
   assert.deepEqual(await stored("direct"), { name: "direct", application, start: "queue", steps: { queue: { queue: { queue: "support" } } } });
+
+  // A voice agent goes before the queue, and a campaign starts in the flow.
+  await page.goto("/flows/direct");
+  await add("语音机器人（媒体流）");
+  const stream = { url: "wss://bot.example.com/ws", next: ["queue"], otherwise: "queue" };
+  await field("steps.stream.stream.url").fill(stream.url);
+  await field("steps.stream.stream.otherwise").selectOption("queue");
+  await button("添加").last().click();
+  await field("steps.stream.stream.next[0]").selectOption("queue");
+  await button("设为第一步").click();
+  await page.getByText("校验通过").waitFor();
+  await picture(page, "flow-stream");
+  await button("模拟器").click();
+  await marked("current", ["stream"]);
+  await button("请求失败").click();
+  await marked("current", ["queue"]);
+  await confirm("预览并保存", "保存");
+  await page.getByText("已保存").first().waitFor();
+  assert.deepEqual((await stored("direct")).steps.stream, { stream });
+
+  await page.goto("/campaigns/~new");
+  await field("name").fill("回访");
+  await field("flow").selectOption("direct");
+  await picture(page, "campaign-flow");
+  await button("保存").click();
+  await page.getByText("客户接听后进入流程").waitFor();
 };

@@ -43,6 +43,17 @@ fn fill(description: Arc<Description>, mut definition: Value) -> AnyView {
     }
     let work = Work::new();
     let sheet = Sheet::new(work, description, definition, "inheritedCdrUrl", true);
+    // A flow replaces the message, whose blank first row would block the form.
+    let has_flow = Memo::new(move |_| sheet.watch()["flow"].is_string());
+    Effect::new(move |_| {
+        if has_flow.get() {
+            sheet.reshape(|document| {
+                if let Some(Value::Array(rows)) = document.get_mut("contents") {
+                    rows.retain(|row| row["content"].is_string());
+                }
+            });
+        }
+    });
     let form = form(work, sheet.view("NewCampaign"), t("保存", "Save"), move |_| {
         let request = Request::<Campaign>::to("POST", "/api/v1/campaigns").json(&sheet.document());
         work.run(request.send(), |made| {

@@ -63,7 +63,9 @@ pub fn default(schema: &str, field: &str) -> &'static str {
         ("SayDocument" | "NewCampaign", "lang") | ("NoticeContent", "lang") => "zh",
         ("CampaignContent", "lang") => t("同播报语言", "Campaign language"),
 
-        ("MenuStepDocument" | "CollectStepDocument" | "AskStepDocument", "wait_s") => "5",
+        ("MenuStepDocument" | "CollectStepDocument" | "AskStepDocument", "wait_s")
+        | ("StreamStepDocument", "wait_s") => "5",
+        ("StreamStepDocument", "max_s") => "1800",
         ("MenuStepDocument" | "CollectStepDocument", "times")
         | ("NewCampaign" | "BatchNoticeRequest", "times") => "2",
         ("CollectStepDocument", "max_digits") => "32",
