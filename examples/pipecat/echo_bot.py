@@ -74,10 +74,10 @@ async def stream(websocket: WebSocket) -> None:
     # With automatic hang-up, pipecat would call Twilio's REST API.
     options = TwilioFrameSerializer.InputParams(auto_hang_up=False)
     serializer = TwilioFrameSerializer(call["stream_id"], params=options)
-    transport = FastAPIWebsocketTransport(
-        websocket,
-        FastAPIWebsocketParams(audio_in_enabled=True, audio_out_enabled=True, serializer=serializer),
+    audio = FastAPIWebsocketParams(
+        audio_in_enabled=True, audio_out_enabled=True, serializer=serializer
     )
+    transport = FastAPIWebsocketTransport(websocket, audio)
     worker = PipelineWorker(
         Pipeline([transport.input(), Echo(), transport.output()]),
         params=PipelineParams(audio_in_sample_rate=RATE, audio_out_sample_rate=RATE),
