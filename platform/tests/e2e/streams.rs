@@ -200,6 +200,8 @@ async fn the_api_takes_a_waiting_caller_to_a_bot_and_back() {
     session.wait_for("stop", 0).await;
     caller.hears_only(&[MUSIC.hz]).await;
     assert_eq!(post(world, &stop, json!({})).await.status, 404);
+    caller.hang_up().await;
+    assert_eq!(talk.record().await["result"], "0");
 }
 
 #[tokio::test]
@@ -246,7 +248,10 @@ async fn an_outbound_call_starts_in_a_flow() {
     session.say(1, "goodbye");
     session.send_raw(Some(Message::Close(None)));
     let talk = Talk::of(world, text(&accepted.body, "conversationSid"));
-    assert_has(&talk.record().await, json!({ "callType": "flow", "userData": "42" }));
+    assert_has(
+        &talk.record().await,
+        json!({ "callType": "flow", "userData": "42", "result": "0" }),
+    );
     callee.wait_for("ended").await;
     assert_eq!(callee.tones(), [BOT_HZ, PROMPT.hz]);
     assert_eq!(talk.story(&callee), "initiated ringing answered completed/completed");

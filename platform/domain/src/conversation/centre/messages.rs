@@ -48,6 +48,8 @@ pub enum Message {
     /// Answers [`Effect::StartStream`], or ends the stream of [`Message::JoinStream`]. `None` is a
     /// failure.
     StreamDone(Option<ivr::Reply>),
+    /// A two-way stream has connected.
+    StreamConnected,
     /// The API has connected a two-way stream, which takes the customer from wherever they are.
     JoinStream {
         max_s: u32,

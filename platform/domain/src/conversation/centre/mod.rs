@@ -16,7 +16,6 @@ pub use self::messages::{
     Target, Visit,
 };
 use self::queue::{QueueVisit, Waiting};
-use crate::ApplicationId;
 use crate::campaign::Variables;
 use crate::centre::acd::{Exit, Notice, Ticket};
 use crate::centre::ivr::{Context, Ivr};
@@ -28,6 +27,7 @@ use crate::conversation::{
     PlayEnd, Segment, Summary, Timer,
 };
 use crate::event::EventBody;
+use crate::{ApplicationId, Micros};
 
 /// A caller who only listens may send no media, so silence ends an unconnected call only this late.
 const SILENT_CALLER_MS: u32 = 3_600_000;
@@ -49,6 +49,8 @@ pub(super) struct Centre {
     ivr: Option<Ivr>,
     /// The current or last queue visit.
     visit: Option<Box<QueueVisit>>,
+    /// When a voice agent or an outbound flow took the call, which counts as a connection.
+    served_at: Option<Micros>,
     hops: u32,
     is_held: bool,
     /// The leg being dialled, once its early media flows.
@@ -105,6 +107,7 @@ impl Centre {
             members: Vec::new(),
             ivr: None,
             visit: None,
+            served_at: None,
             hops: 0,
             is_held: false,
             early_audio: None,
@@ -203,6 +206,7 @@ impl Centre {
             }
             Message::Acd(Notice::Reserved(assignment)) => self.on_reserved(assignment, core),
             Message::Reply(reply) => self.on_reply(reply, core),
+            Message::StreamConnected => self.mark_served(),
             Message::StreamDone(reply) => self.on_stream_done(reply, core),
             Message::JoinStream { max_s, otherwise } => self.join_stream(max_s, otherwise, core),
             Message::CallBackStored(is_stored) => self.on_call_back_stored(is_stored, core),
@@ -307,7 +311,10 @@ impl Centre {
                     }
                     self.welcome(ticket, greeting, core);
                 }
-                Origin::Flow { flow, .. } => self.go(Destination::Flow(flow), None, core),
+                Origin::Flow { flow, .. } => {
+                    self.mark_served();
+                    self.go(Destination::Flow(flow), None, core);
+                }
                 Origin::Agent { .. } | Origin::Inbound(_) => self.connect(Party::FIRST, core),
             },
             (Stage::Answering(to), LegEvent::Answered) => self.go(to.clone(), None, core),
@@ -357,6 +364,7 @@ impl Centre {
     fn end(&mut self, by: EndedBy, why: HangUpWhy, core: &mut Core) {
         let is_reached = self.legs.first().is_some_and(|leg| leg.is_inbound)
             || core.leg(Party::FIRST).is_some_and(|leg| leg.was_answered());
+        core.bridged_at = core.bridged_at.or(self.served_at);
         let bye_type = match (core.bridged_at, by) {
             _ if !is_reached => ByeType::CallerNotAnswered,
             (Some(_), EndedBy::Caller) => ByeType::CallerHungUp,

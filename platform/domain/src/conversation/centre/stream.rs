@@ -13,6 +13,10 @@ impl Centre {
         matches!(self.stage, Stage::FlowStream | Stage::ApiStream { .. })
     }
 
+    pub(super) fn mark_served(&mut self) {
+        self.served_at.get_or_insert(self.context.now);
+    }
+
     pub(super) fn start_stream(&mut self, spec: StreamSpec, max_s: u32, core: &mut Core) {
         // A server that closes at once must not keep a call in a loop.
         if !self.hop(core) {

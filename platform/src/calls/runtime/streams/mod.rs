@@ -198,7 +198,9 @@ impl Task<'_> {
         let was_awaited = stream.is_awaited;
         (stream.is_connected, stream.is_awaited) = (true, !listen_only);
         self.emit(at, None, EventBody::StreamStarted { stream: id.to_owned(), listen_only });
-        if listen_only && was_awaited {
+        if !listen_only {
+            self.feed_next(at, Message::StreamConnected);
+        } else if was_awaited {
             self.feed_next(at, Message::StreamDone(Some(ivr::Reply::default())));
         }
         if let Some(Pending { answer, max_s, otherwise }) = request {

@@ -91,5 +91,11 @@ fn an_outbound_call_starts_its_flow_at_the_answer() {
     let mut rig = rig(json!({}));
     let (id, customer) = (rig.next_id(), Number::parse_dialable(CUSTOMER).unwrap());
     rig.start(id, Origin::Flow { customer, flow: "f".into() }).rings("c0:0");
-    rig.answer("c0").hand_over("").hears("c0=done");
+    rig.answer("c0").hand_over("").hears("c0=done").after(1).ended(4);
+}
+
+#[test]
+fn a_call_that_reached_a_voice_agent_counts_as_connected() {
+    streaming().bye("c0").ended(1);
+    streaming().message("c0", |_| Message::StreamConnected).bye("c0").ended(3);
 }
