@@ -124,6 +124,13 @@ accounts:
     #     rotate: true                           # round robin; also sticky: true, local_presence: true
     #     rest: { below_percent: 10, over_calls: 50, rest_min: 120 }   # cool-down after a low answer rate
 
+    # Text to speech. Words that the provider misreads, and saved texts for the content type
+    # `template`. See docs/guides/text-to-speech.md.
+    # pronunciations:
+    #   - { text: 单先生, say_as: 善先生 }
+    # message_templates:
+    #   - { name: bill, title: 账单提醒, text: "{name}您好，您的账单为{amount}元。" }
+
     # The contact centre. Unknown references, unreachable steps and endless loops are rejected when
     # the file is applied. See docs/reference/inbound.md.
     #

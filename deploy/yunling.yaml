@@ -188,6 +188,28 @@ speech:
   lead_out_ms: 500
   # Memory for caching decoded audio files, in MiB.
   media_cache_mib: 256
+  # The text-to-speech provider for the content type `text` (docs/guides/text-to-speech.md).
+  # Default: none, and `text` is refused. Set either an HTTP endpoint with its model:
+  # url: http://127.0.0.1:8880/v1/audio/speech
+  # model: kokoro
+  # api_key_env: SPEECH_API_KEY                # or api_key
+  # or a program that reads text on standard input and writes WAV to standard output:
+  # command: [piper, -m, /opt/voices/en_US-ljspeech-medium.onnx, -f, "-"]
+  # The provider's voice, and voices by language that override it.
+  # voice: zf_xiaobei
+  # voices: { en: af_heart }
+  # Time limit for one synthesis, in seconds.
+  timeout_s: 30
+  # How long a caller in a flow or queue waits for a text before its fallback plays, in milliseconds.
+  live_timeout_ms: 3000
+  # How long an outbound call waits for a failing provider before it is given up, in seconds.
+  retry_s: 300
+  # Concurrent syntheses on this node. With 2 or more, batches and campaigns leave one free.
+  concurrency: 2
+  # Memory for caching synthesised audio, in MiB. One MiB holds about a minute.
+  cache_mib: 128
+  # Characters synthesised per minute for each account, unless it has limits.speech_chars_per_min.
+  chars_per_min: 20000
 
 media:
   # Maximum size of an uploaded audio file, in MiB.

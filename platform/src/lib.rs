@@ -20,6 +20,7 @@ mod placeholders;
 mod ports;
 mod roles;
 mod smtp;
+mod speech_provider;
 mod start_resources;
 mod systemd;
 mod telemetry;

@@ -130,6 +130,9 @@ impl Node {
         if let Some(settings) = &app.settings().mail {
             app.send_mail_by(Arc::new(Smtp::new(settings, app.settings())?));
         }
+        if let Some(provider) = crate::speech_provider::Provider::of(&app.settings().speech)? {
+            app.synthesis().connect(Arc::new(provider));
+        }
 
         let stopping = CancellationToken::new();
         let mut node = Self {
@@ -171,6 +174,9 @@ impl Node {
         node.start_chore(mail::keep(node.app.clone()));
         if roles.calls {
             node.start_chore(recordings::keep(node.app.clone()));
+        }
+        if roles.calls && node.app.settings().speech.has_provider() {
+            node.start_chore(yunling_app::media::speech::keep_prompts_ready(node.app.clone()));
         }
         Ok(node)
     }

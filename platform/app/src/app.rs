@@ -12,6 +12,7 @@ use crate::conversations::sip_trace::SipTraces;
 use crate::jobs::RunningJobs;
 use crate::mail::MailOutbox;
 use crate::media::import::ImportRoom;
+use crate::media::speech::Synthesis;
 use crate::ports::{Centre, Nodes};
 use crate::ports::{Clock, Conversations, Events, Ids, Mailer, Objects, Poke, Random};
 use crate::recordings::RecordingContext;
@@ -89,6 +90,7 @@ struct Inner {
     /// When the last successful [`App::refresh`] began.
     refreshed_at: tokio::sync::Mutex<Instant>,
     media: MediaCache,
+    synthesis: Synthesis,
     import_room: ImportRoom,
     batch_room: BatchRoom,
     rotation: Rotation,
@@ -128,8 +130,10 @@ impl App {
         }
         let sip_traces = Arc::new(SipTraces::new(parts.settings.sip_trace.clone()));
         let media = MediaCache::new(parts.settings.speech.media_cache_mib);
+        let synthesis = Synthesis::new(&parts.settings.speech);
         let app = Self(Arc::new(Inner {
             parts,
+            synthesis,
             directory: ArcSwap::from_pointee(Directory::empty()),
             rebuilding: tokio::sync::Mutex::new(()),
             refreshed_at: tokio::sync::Mutex::new(Instant::now()),
@@ -328,6 +332,11 @@ impl App {
     /// The encoded audio of the tenants' libraries.
     pub fn media(&self) -> &MediaCache {
         &self.0.media
+    }
+
+    /// Text to speech on this node.
+    pub fn synthesis(&self) -> &Synthesis {
+        &self.0.synthesis
     }
 
     /// Room for recordings on their way in.

@@ -130,6 +130,27 @@ pub enum MailError {
     Unavailable(String),
 }
 
+/// The pending audio file of a text.
+pub type Synthesising<'a> =
+    Pin<Box<dyn Future<Output = Result<Vec<u8>, SynthesisError>> + Send + 'a>>;
+
+/// A text-to-speech provider.
+pub trait Synthesiser: Send + Sync + 'static {
+    /// Tries once, within `speech.timeout_s`.
+    fn synthesise<'a>(&'a self, text: &'a str, lang: yunling_domain::Lang) -> Synthesising<'a>;
+}
+
+/// Why a provider gave no audio. The details are for the operator.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum SynthesisError {
+    /// It will not speak this text later either.
+    #[error("{0}")]
+    Rejected(String),
+    /// It failed or timed out.
+    #[error("{0}")]
+    Unavailable(String),
+}
+
 /// The conversations that run on this node. Absent in a process without the `calls` role.
 pub trait Conversations: Send + Sync + 'static {
     /// Takes a line for the caller of a click that is about to be stored. The conversation takes it

@@ -444,6 +444,16 @@ error_codes! {
         "The application has no CDR callback URL"
         "在应用配置中填写 cdr_url"
         "Set the application's cdr_url";
+    13020 SPEECH_NOT_SET_UP "speech_not_set_up" -4 400 TenantConfiguration
+        "平台未启用语音合成"
+        "Text to speech is not configured"
+        "请平台运营方设置 speech.url 或 speech.command，或改用语音文件"
+        "Ask the platform operator to set speech.url or speech.command, or use an audio file";
+    13021 TEXT_REJECTED "text_rejected" -4 422 Client
+        "语音合成服务无法朗读该文本"
+        "The text-to-speech provider cannot speak this text"
+        "检查文本及其语言；若其他文本也失败，请联系平台运营方"
+        "Check the text and its language; if other texts fail too, contact the platform operator";
 
     // 20xxx: refused by a rule of the gate
     20001 CALLER_ID_NOT_OWNED "caller_id_not_owned" -5 403 Client
@@ -528,6 +538,11 @@ error_codes! {
         "Another test event is still being sent"
         "待其完成后重试"
         "Wait for it to finish, then try again";
+    21020 SPEECH_AT_LIMIT "speech_at_limit" -5 429 TenantConfiguration
+        "账号的语音合成用量已达上限"
+        "The account's text-to-speech limit has been reached"
+        "按 Retry-After 稍后重试，或申请提高上限"
+        "Retry after the delay in Retry-After, or request a higher limit";
 
     // 22xxx: refused by a conversation's state
     22001 NOT_BRIDGED "not_bridged" -5 409 Client
@@ -614,6 +629,11 @@ error_codes! {
         "Recording storage is temporarily unavailable"
         "稍后重试"
         "Try again later";
+    50020 SPEECH_UNAVAILABLE "speech_unavailable" -5 503 Platform
+        "语音合成服务故障或超时"
+        "The text-to-speech provider failed or timed out"
+        "稍后重试；平台运营方可运行 yunling doctor 检查"
+        "Try again later; the platform operator can check the provider with yunling doctor";
 }
 
 /// The table as openapi/error-codes.json holds it.

@@ -25,6 +25,9 @@ pub(super) struct Dev {
     /// HTTP listen address.
     #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:8080")]
     http: SocketAddr,
+    /// The `speech` section of yunling.yaml, such as '{command: [/path/to/program]}'.
+    #[arg(long, value_name = "YAML", default_value = "{}")]
+    speech: String,
 }
 
 impl Dev {
@@ -47,7 +50,7 @@ impl Dev {
         let packs = Packs::load(None)?;
         let inbox_url = format!("{url}/dev/inbox");
         let resources = demo::write(&self.data.join("demo"), &packs, network.address, &inbox_url)?;
-        let settings = settings(&self.data, address, &resources)?;
+        let settings = settings(&self.data, address, &resources, &self.speech)?;
         logging::start(&settings.log)?;
         let stop = stop_signal()?;
         let mut node = Box::pin(Node::start(settings, Roles::ALL)).await?;
@@ -67,7 +70,13 @@ impl Dev {
 }
 
 /// The settings that a developer does not have to write, as the file that they would be.
-fn settings(data: &Path, http: SocketAddr, resources: &[PathBuf]) -> anyhow::Result<Settings> {
+fn settings(
+    data: &Path,
+    http: SocketAddr,
+    resources: &[PathBuf],
+    speech: &str,
+) -> anyhow::Result<Settings> {
+    let speech: serde_json::Value = serde_yaml::from_str(speech).context("--speech is not YAML")?;
     let data =
         std::path::absolute(data).context("--data cannot be resolved to an absolute path")?;
     let sip = network::free_port(5060)?;
@@ -84,6 +93,7 @@ fn settings(data: &Path, http: SocketAddr, resources: &[PathBuf]) -> anyhow::Res
         "calls": { "drain_s": 3, "campaign_hours": { "from": "00:00", "to": "24:00" } },
         // Whoever tries a call wants to see what was said to the network, above all when it went well.
         "sip_trace": { "keep": "all" },
+        "speech": speech,
         "log": { "filter": "warn" },
     });
     let file = data.join("yunling.yaml");

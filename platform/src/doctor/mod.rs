@@ -18,6 +18,7 @@ mod oidc;
 mod ports;
 mod report;
 mod setup;
+mod speech;
 mod throwaway;
 mod trunks;
 mod validity;
@@ -52,6 +53,7 @@ pub(crate) async fn examine(config: &Path) -> Report {
     let urls = configured.as_ref().map(configuration::Configured::urls).unwrap_or_default();
     let dates = callbacks::look(&settings, &urls, &mut report).await;
     mail::look(&settings, &mut report).await;
+    speech::look(&settings, &mut report).await;
     object_store::look(&settings, &mut report).await;
     oidc::look(&settings, &mut report).await;
     clock_sync::look(&mut report).await;

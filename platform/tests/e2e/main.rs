@@ -4,6 +4,7 @@ mod agents;
 mod audio_click;
 mod audio_notice;
 mod audio_recordings;
+mod audio_text;
 mod backup;
 mod callback_urls;
 mod calls_batch;

@@ -1,6 +1,7 @@
 //! A campaign as its tenant describes it, and what it means.
 
 use crate::config::directory::{Account, Application};
+use crate::media::speech;
 use crate::notices::submit::validate::lang;
 use crate::requests::fields::{FieldText, bad, media_is_there, missing, number, parameter, url};
 use crate::{App, AppError};
@@ -145,7 +146,7 @@ pub(super) fn check(
     if !(1..=NAME_CHARS).contains(&name.chars().count()) || name.contains('\0') {
         return Err(bad("name", format!("expected 1 to {NAME_CHARS} characters")));
     }
-    let contents = contents(definition, application)?;
+    let contents = contents(app, account, application, definition)?;
     let rules = rules(app, account, application, definition, contents.finish_key.is_some())?;
     let hours = &app.settings().calls.campaign_hours;
     rules
@@ -180,8 +181,10 @@ fn read_option<T: FromStr<Err: Display>>(
 }
 
 fn contents(
-    definition: &Definition,
+    app: &App,
+    account: &Account,
     application: &Application,
+    definition: &Definition,
 ) -> Result<CampaignContents, AppError> {
     let keeps_columns = given(definition.flow.as_deref()).is_some();
     if definition.contents.is_empty() && queue_name(definition).is_none() && !keeps_columns {
@@ -196,14 +199,16 @@ fn contents(
     };
     let items = definition.contents.iter().enumerate().map(|(index, item)| {
         let own = item.lang.as_deref().filter(|text| !text.is_empty());
-        Ok(ContentTemplate {
+        let item = ContentTemplate {
             kind: item.kind.trim().to_owned(),
             content: item.content.clone(),
             lang: match own {
                 Some(text) => lang(format!("contents[{index}].lang"), text)?,
                 None => usual,
             },
-        })
+            fallback: None,
+        };
+        speech::resolve(app, account, index, item)
     });
     let times = definition.times.unwrap_or(DEFAULT_TIMES);
     if !(1..=3).contains(&times) {

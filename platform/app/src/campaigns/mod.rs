@@ -2,6 +2,7 @@
 //! which caller ID, and to whom not.
 
 pub mod brief;
+pub mod call_speech;
 pub mod change;
 pub mod create;
 mod definition;

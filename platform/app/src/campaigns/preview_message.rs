@@ -2,6 +2,7 @@
 
 use crate::auth::{Granted, SendNotices};
 use crate::media::render::{Piece, render};
+use crate::media::speech;
 use crate::{App, AppError};
 use yunling_assets::preview_wav;
 use yunling_domain::RequestId;
@@ -17,7 +18,7 @@ const ALAW_SILENCE: u8 = 0xd5;
 ///
 /// # Errors
 /// `NOT_FOUND`, for another account's campaign too; `BAD_PARAMETER` for a value that is missing or
-/// cannot be spoken; `UNKNOWN_MEDIA`.
+/// cannot be spoken; `UNKNOWN_MEDIA`; those of text to speech.
 pub async fn run(
     app: &App,
     caller: &Granted<SendNotices>,
@@ -25,17 +26,18 @@ pub async fn run(
     variables: &Variables,
 ) -> Result<Vec<u8>, AppError> {
     let view = super::get::view(app, caller, id).await?;
-    let application = app
-        .directory()
-        .application(caller.account(), &view.progress.campaign.application)
-        .cloned()
+    let directory = app.directory();
+    let (account, application) = directory
+        .account(caller.account())
+        .zip(directory.application(caller.account(), &view.progress.campaign.application))
         .ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let spec = view
         .contents
         .fill(variables)
         .map_err(|error| AppError::field(BAD_PARAMETER, "variables", error.to_string()))?;
+    let speech = speech::at_once(app, account, &spec.contents).await?;
     let mut alaw = Vec::new();
-    for piece in render(app, &application, &spec).await?.contents {
+    for piece in render(app, application, &spec, &speech).await?.contents {
         match piece {
             Piece::Audio(audio) => alaw.extend_from_slice(&audio.alaw),
             Piece::Silence { ms } => {

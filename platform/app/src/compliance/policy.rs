@@ -58,6 +58,11 @@ pub fn get_policy(app: &App, caller: &Granted<ReadSettings>) -> Result<Vec<Polic
         either("queue_max_len", json!(account.queue_max_len), json!(calls.queue_max_len)),
         own("calls_per_callee_a_day", account.callee_caps.a_day),
         own("calls_per_callee_a_week", account.callee_caps.a_week),
+        either(
+            "speech_chars_per_min",
+            json!(account.speech_chars_per_min),
+            json!(settings.speech.chars_per_min),
+        ),
         own("cdr_keep_days", account.cdr_keep_days),
         node("ring_ms", json!(calls.ring_ms)),
         node("max_duration_ms", json!(calls.max_duration_ms)),

@@ -43,7 +43,8 @@ pub async fn validate(
     let account = caller.account().as_str();
     stored.retain(|doc| doc.account == account);
     let own = flow.problems().into_iter().map(|(field, message)| (field.to_string(), message));
-    let all = own.chain(apply::check_flow(&stored, account, &flow));
+    let texts = apply::check_texts(app, &crate::config::documents::fields(&flow));
+    let all = own.chain(apply::check_flow(&stored, account, &flow)).chain(texts);
     Ok(all.map(|(field, message)| Problem { field, message }).collect())
 }
 

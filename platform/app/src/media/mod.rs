@@ -5,6 +5,7 @@ pub mod import;
 pub mod list;
 pub mod preview;
 pub mod render;
+pub mod speech;
 pub mod upload;
 
 pub use get::get;

@@ -1,13 +1,16 @@
 //! Contents as sound: what a notice says, as pieces that are joined without a seam.
 
-use crate::config::directory::Application;
+use super::speech::{Speech, by_deadline};
+use crate::config::directory::{Account, Application, Audio};
 use crate::{App, AppError};
 use std::sync::Arc;
-use yunling_assets::{Encoded, phrase};
+use std::time::Duration;
+use tokio::time::Instant;
+use yunling_assets::{Encoded, phrase, tones};
 use yunling_domain::centre::Prompt;
 use yunling_domain::contents::{Content, NoticeSpec};
 use yunling_domain::conversation::notice::LAST_CONTENT_MARK;
-use yunling_domain::error_code::{INTERNAL, UNKNOWN_MEDIA, UNSPEAKABLE};
+use yunling_domain::error_code::{INTERNAL, SPEECH_UNAVAILABLE, UNKNOWN_MEDIA, UNSPEAKABLE};
 use yunling_domain::{Lang, speech};
 
 /// One stretch of what is played.
@@ -35,7 +38,8 @@ pub struct Rendered {
     pub listens: bool,
 }
 
-/// Renders what a notice or captcha says. Media are those of the application's library now.
+/// Renders what a notice or captcha says. Media are those of the application's library now, and texts
+/// those of `speech`.
 ///
 /// # Errors
 /// `UNKNOWN_MEDIA`: the library has lost a file since the request was taken. A fault of the
@@ -44,6 +48,7 @@ pub async fn render(
     app: &App,
     application: &Application,
     spec: &NoticeSpec,
+    speech: &Speech,
 ) -> Result<Rendered, AppError> {
     let listens = spec.finish_key.is_some() || spec.repeat_key.is_some();
     let mut rendered = Rendered { listens, ..Rendered::default() };
@@ -55,9 +60,11 @@ pub async fn render(
         if index == last {
             rendered.contents.push(Piece::Mark(LAST_CONTENT_MARK));
         }
-        match content.spoken() {
-            Some((kind, text)) => rendered.contents.extend(spoken(app, kind, text, *lang)?),
-            None => rendered.contents.push(voice(app, application, content).await?),
+        if let Content::Text { text, .. } = content {
+            let audio = speech.get(text, *lang).ok_or_else(|| AppError::new(SPEECH_UNAVAILABLE))?;
+            rendered.contents.push(recording("text", audio));
+        } else {
+            rendered.contents.extend(recorded(app, application, content, *lang).await?);
         }
     }
     if let Some(name) = &spec.finish_voice {
@@ -84,8 +91,7 @@ fn pause(pieces: &mut Vec<Piece>, ms: u32) {
 }
 
 fn spoken(app: &App, kind: speech::Kind, text: &str, lang: Lang) -> Result<Vec<Piece>, AppError> {
-    let settings = speech::Settings { yao_for_one: app.settings().speech.yao_for_one };
-    let tokens = speech::say(kind, text, lang, &settings)
+    let tokens = speech::say(kind, text, lang, &app.settings().speech.grammar())
         .map_err(|error| AppError::new(UNSPEAKABLE).with_detail(error.to_string()))?;
     let pieces = yunling_assets::speak(&tokens, app.packs().get(lang)).map_err(|error| {
         tracing::error!(%error, "a prompt pack lacks a required audio unit");
@@ -100,8 +106,21 @@ fn spoken(app: &App, kind: speech::Kind, text: &str, lang: Lang) -> Result<Vec<P
         .collect())
 }
 
-async fn voice(app: &App, application: &Application, content: &Content) -> Result<Piece, AppError> {
-    media(app, application, content.text()).await
+/// An item that needs no provider: a value from the prompt pack, or an audio file.
+async fn recorded(
+    app: &App,
+    application: &Application,
+    content: &Content,
+    lang: Lang,
+) -> Result<Vec<Piece>, AppError> {
+    match content.spoken() {
+        Some((kind, text)) => spoken(app, kind, text, lang),
+        None => Ok(vec![media(app, application, content.text()).await?]),
+    }
+}
+
+fn recording(name: &str, audio: Audio) -> Piece {
+    Piece::Audio(Encoded { name: Arc::from(name), alaw: audio.alaw, ulaw: audio.ulaw })
 }
 
 pub(crate) async fn media(
@@ -116,20 +135,32 @@ pub(crate) async fn media(
     };
     let found = application.media.get(name).ok_or_else(lost)?;
     let audio = app.media().audio(app.store(), &found.sha256).await?.ok_or_else(lost)?;
-    Ok(Piece::Audio(Encoded { name: Arc::from(name), alaw: audio.alaw, ulaw: audio.ulaw }))
+    Ok(recording(name, audio))
 }
 
 /// Renders a flow's or queue's prompt. An item that fails is left out and added to its problems.
+/// A text that is not ready within `speech.live_timeout_ms` gives way to its fallback, or a beep.
 pub async fn render_prompt(
     app: &App,
+    account: &Arc<Account>,
     application: &Application,
     prompt: &mut Prompt,
 ) -> Vec<Piece> {
     let mut pieces = Vec::new();
+    let patience = Duration::from_millis(app.settings().speech.live_timeout_ms.into());
+    let deadline = Instant::now() + patience;
     for (content, lang) in &prompt.contents {
-        let rendered = match content.spoken() {
-            Some((kind, text)) => spoken(app, kind, text, *lang),
-            None => voice(app, application, content).await.map(|piece| vec![piece]),
+        let rendered = if let Content::Text { text, fallback } = content {
+            Ok(vec![match by_deadline(app, account, (text, *lang), deadline).await {
+                Ok(audio) => recording("text", audio),
+                Err(error) => {
+                    metrics::counter!("yunling_speech_fallbacks_total").increment(1);
+                    prompt.problems.push(error.detail.clone());
+                    instead_of_text(app, application, fallback.as_deref()).await
+                }
+            }])
+        } else {
+            recorded(app, application, content, *lang).await
         };
         match rendered {
             Ok(rendered) => {
@@ -142,6 +173,15 @@ pub async fn render_prompt(
         }
     }
     pieces
+}
+
+async fn instead_of_text(app: &App, application: &Application, fallback: Option<&str>) -> Piece {
+    if let Some(name) = fallback
+        && let Ok(piece) = media(app, application, name).await
+    {
+        return piece;
+    }
+    Piece::Audio(tones::beep())
 }
 
 #[cfg(test)]
@@ -164,6 +204,14 @@ mod tests {
             finish_voice: None,
             extension: None,
         }
+    }
+
+    async fn render(
+        app: &App,
+        application: &Application,
+        spec: &NoticeSpec,
+    ) -> Result<Rendered, AppError> {
+        super::render(app, application, spec, &Speech::default()).await
     }
 
     fn told(pieces: &[Piece]) -> Vec<String> {

@@ -71,7 +71,7 @@ pub async fn submit_captcha(
     envelope: Envelope,
 ) -> Result<Accepted, AppError> {
     let times = app.settings().calls.captcha_times;
-    let check = |_: &_| check(request, times);
+    let check = |_: &_, _: &_| check(request, times);
     notices::submit::submit_single(app, Single::Captcha, caller, &request.appid, check, envelope)
         .await
 }

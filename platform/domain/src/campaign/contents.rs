@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 
 use crate::Lang;
-use crate::contents::{Content, ContentError, KeyRule, NoticeSpec};
+use crate::contents::{Content, ContentError, KeyRule, NoticeSpec, check_text_total};
 
 /// What a row of the list gives for the places, by name.
 pub type Variables = BTreeMap<String, String>;
 
 /// One item of a campaign's contents, as stored.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct ContentTemplate {
     /// `type` of the published surface.
     #[serde(rename = "type")]
@@ -21,6 +21,9 @@ pub struct ContentTemplate {
     /// Its language.
     #[serde(default)]
     pub lang: Lang,
+    /// In a flow or queue, the audio file to play if a `text` cannot be spoken.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fallback: Option<String>,
 }
 
 /// What a campaign says, as stored with its request.
@@ -73,6 +76,19 @@ pub enum FillError {
     },
 }
 
+impl FillError {
+    /// The item's index and the problem, for errors that name the field themselves.
+    pub fn cause(self) -> (usize, String) {
+        match self {
+            Self::BadPlace { index } => {
+                (index, "expected a variable name between the braces, such as {name}".to_owned())
+            }
+            Self::Missing { index, name } => (index, format!("the variable {name} is not set")),
+            Self::Content { index, error } => (index, error.to_string()),
+        }
+    }
+}
+
 /// A stretch of a template.
 enum Part<'a> {
     Text(&'a str),
@@ -109,11 +125,11 @@ impl ContentTemplate {
         Some(names.collect())
     }
 
-    pub(crate) fn fill(
-        &self,
-        index: usize,
-        variables: &Variables,
-    ) -> Result<(Content, Lang), FillError> {
+    /// The item with its places filled. `index` is its position, for errors.
+    ///
+    /// # Errors
+    /// [`FillError`].
+    pub fn fill(&self, index: usize, variables: &Variables) -> Result<(Content, Lang), FillError> {
         let mut text = String::with_capacity(self.content.len());
         for part in parts(&self.content).ok_or(FillError::BadPlace { index })? {
             match part {
@@ -124,10 +140,17 @@ impl ContentTemplate {
                 }
             }
         }
-        Content::parse(&self.kind, &text, self.lang)
-            .map(|content| (content, self.lang))
-            .map_err(|error| FillError::Content { index, error })
+        let mut content = Content::parse(&self.kind, &text, self.lang)
+            .map_err(|error| FillError::Content { index, error })?;
+        if let Content::Text { fallback, .. } = &mut content {
+            fallback.clone_from(&self.fallback);
+        }
+        Ok((content, self.lang))
     }
+}
+
+fn within_limit(contents: &[(Content, Lang)]) -> Result<(), FillError> {
+    check_text_total(contents).map_err(|(index, error)| FillError::Content { index, error })
 }
 
 impl CampaignContents {
@@ -137,14 +160,19 @@ impl CampaignContents {
     /// [`FillError`] for braces that do not match, and for an item without places that cannot be
     /// spoken.
     pub fn places(&self) -> Result<BTreeSet<&str>, FillError> {
-        let mut all = BTreeSet::new();
+        let (mut all, mut filled) = (BTreeSet::new(), Vec::new());
         for (index, item) in self.contents.iter().enumerate() {
             let places = item.places().ok_or(FillError::BadPlace { index })?;
-            if places.is_empty() {
-                item.fill(index, &Variables::new())?;
+            // A text that is too long with the shortest values is too long for every row.
+            if places.is_empty() || item.kind == "text" {
+                let shortest = places.iter().map(|name| ((*name).to_owned(), "0".to_owned()));
+                filled.push(item.fill(index, &shortest.collect())?);
+            } else {
+                filled.push((Content::Digits(String::new()), item.lang));
             }
             all.extend(places);
         }
+        within_limit(&filled)?;
         Ok(all)
     }
 
@@ -161,8 +189,10 @@ impl CampaignContents {
     pub fn fill(&self, variables: &Variables) -> Result<NoticeSpec, FillError> {
         let items = self.contents.iter().enumerate();
         let contents = items.map(|(index, item)| item.fill(index, variables));
+        let contents = contents.collect::<Result<Vec<_>, _>>()?;
+        within_limit(&contents)?;
         Ok(NoticeSpec {
-            contents: contents.collect::<Result<_, _>>()?,
+            contents,
             times: self.times,
             finish_key: self.finish_key,
             repeat_key: self.repeat_key,
@@ -190,7 +220,7 @@ mod tests {
         let contents = items.iter().map(|(kind, content)| ContentTemplate {
             kind: (*kind).to_owned(),
             content: (*content).to_owned(),
-            lang: Lang::Zh,
+            ..ContentTemplate::default()
         });
         CampaignContents {
             keeps_columns: false,
@@ -246,6 +276,17 @@ mod tests {
         }
         assert!(template(&[("money", "x")]).places().is_err(), "it is the same for every row");
         assert!(template(&[("song", "x")]).places().is_err());
+    }
+
+    #[test]
+    fn free_text_is_filled_and_limited() {
+        let contents = template(&[("text", "{name}您好")]);
+        let spec = contents.fill(&variables(&[("name", "张三")])).unwrap();
+        assert_eq!(spec.contents[0].0.text(), "张三您好");
+        assert!(contents.fill(&variables(&[("name", &"长".repeat(499))])).is_err());
+        let long = format!("{}{{name}}", "长".repeat(400));
+        let error = template(&[("text", long.as_str()); 3]).places().unwrap_err().to_string();
+        assert_eq!(error, "contents[2]: expected at most 1000 characters of text in one message");
     }
 
     #[test]

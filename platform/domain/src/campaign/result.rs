@@ -70,6 +70,7 @@ const FOR_GOOD: &[&str] = &[
     "number_readable",
     "application_exists",
     "contents_renderable",
+    crate::contents::SPEECH_RULE,
 ];
 
 impl CallResult {

@@ -84,7 +84,8 @@ pub struct Prompt {
 }
 
 impl Prompt {
-    /// Leaves out an item that cannot be spoken, so that the caller still hears the rest.
+    /// An item that cannot be spoken gives way to its fallback or is left out, so that the caller
+    /// still hears the rest.
     pub fn fill<'a>(
         library: Option<&ApplicationId>,
         say: impl IntoIterator<Item = &'a ContentTemplate>,
@@ -94,9 +95,12 @@ impl Prompt {
         for (index, item) in say.into_iter().enumerate() {
             match item.fill(index, variables) {
                 Ok(content) => prompt.contents.push(content),
-                Err(_) => prompt
-                    .problems
-                    .push(format!("{} has no valid {} value", item.content, item.kind)),
+                Err(_) => {
+                    let problem = format!("{} has no valid {} value", item.content, item.kind);
+                    prompt.problems.push(problem);
+                    let fallback = item.fallback.clone().map(|name| Content::Voice { name });
+                    prompt.contents.extend(fallback.map(|content| (content, item.lang)));
+                }
             }
         }
         prompt

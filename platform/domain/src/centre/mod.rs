@@ -6,6 +6,7 @@ mod config;
 mod flow;
 pub mod ivr;
 pub mod operation;
+mod said;
 pub(crate) mod reply;
 mod schedule;
 

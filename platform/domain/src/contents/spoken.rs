@@ -2,10 +2,15 @@ use serde::{Deserialize, Serialize};
 
 use super::tidy::tidy;
 use crate::Lang;
+use crate::numbers::is_invisible;
 use crate::speech::{self, Kind, SpeechError};
 
 /// The longest name of a voice file, in characters.
 const MAX_NAME_CHARS: usize = 255;
+/// The longest `text` item, in characters.
+pub const MAX_TEXT_CHARS: usize = 500;
+/// The most characters in all `text` items of a message. A waiting call holds their audio.
+const MAX_MESSAGE_CHARS: usize = 1_000;
 
 /// One item of `contents`; what it holds has been checked and can be spoken.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -14,6 +19,13 @@ pub enum Content {
     Voice {
         /// Its name there.
         name: String,
+    },
+    /// Free text, for the text-to-speech provider.
+    Text {
+        /// On one line.
+        text: String,
+        /// The audio file that a flow or queue plays if the text is not synthesised in time.
+        fallback: Option<String>,
     },
     /// A date, a date with a time of day, or a time of day.
     Time(String),
@@ -34,6 +46,7 @@ impl Content {
     pub fn parse(kind: &str, content: &str, lang: Lang) -> Result<Self, ContentError> {
         match kind {
             "voice" => voice_name(content).map(|name| Self::Voice { name }),
+            "text" => free_text(content).map(|text| Self::Text { text, fallback: None }),
             "time" => speakable(Kind::Time, content, lang).map(Self::Time),
             "money" => speakable(Kind::Money, content, lang).map(Self::Money),
             "number" => speakable(Kind::Number, content, lang).map(Self::Number),
@@ -46,6 +59,7 @@ impl Content {
     pub const fn kind(&self) -> &'static str {
         match self {
             Self::Voice { .. } => "voice",
+            Self::Text { .. } => "text",
             Self::Time(_) => "time",
             Self::Money(_) => "money",
             Self::Number(_) => "number",
@@ -57,14 +71,15 @@ impl Content {
     pub fn text(&self) -> &str {
         match self {
             Self::Voice { name } => name,
+            Self::Text { text, .. } => text,
             Self::Time(text) | Self::Money(text) | Self::Number(text) | Self::Digits(text) => text,
         }
     }
 
-    /// What the speech grammar is to read out; none for a voice file.
+    /// What the speech grammar is to read out; none for a voice file or free text.
     pub fn spoken(&self) -> Option<(Kind, &str)> {
         match self {
-            Self::Voice { .. } => None,
+            Self::Voice { .. } | Self::Text { .. } => None,
             Self::Time(text) => Some((Kind::Time, text)),
             Self::Money(text) => Some((Kind::Money, text)),
             Self::Number(text) => Some((Kind::Number, text)),
@@ -82,6 +97,35 @@ fn voice_name(content: &str) -> Result<String, ContentError> {
     Ok(name.to_owned())
 }
 
+/// Joins lines, because some engines write one WAV file for each.
+fn free_text(content: &str) -> Result<String, ContentError> {
+    let visible: String = content.chars().filter(|c| !is_invisible(*c)).collect();
+    let words = visible.split(|c: char| c.is_whitespace() || c.is_control());
+    let text = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+    match text.chars().count() {
+        found if found > MAX_TEXT_CHARS => Err(ContentError::TextTooLong { found }),
+        _ if !text.chars().any(char::is_alphanumeric) => Err(ContentError::NoWords),
+        _ => Ok(text),
+    }
+}
+
+/// Checks the total length of a message's `text` items.
+///
+/// # Errors
+/// The index of the first item beyond the limit, and the reason.
+pub fn check_text_total(contents: &[(Content, Lang)]) -> Result<(), (usize, ContentError)> {
+    let mut total = 0;
+    for (index, (content, _)) in contents.iter().enumerate() {
+        if let Content::Text { text, .. } = content {
+            total += text.chars().count();
+        }
+        if total > MAX_MESSAGE_CHARS {
+            return Err((index, ContentError::MessageTooLong));
+        }
+    }
+    Ok(())
+}
+
 fn speakable(kind: Kind, content: &str, lang: Lang) -> Result<String, ContentError> {
     let content = tidy(kind, content);
     speech::say(kind, &content, lang, &speech::Settings::default())?;
@@ -92,11 +136,23 @@ fn speakable(kind: Kind, content: &str, lang: Lang) -> Result<String, ContentErr
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ContentError {
     /// Not a type of the interface.
-    #[error("unknown type {0:?}: expected voice, time, money, number or digits")]
+    #[error("unknown type {0:?}: expected voice, text, time, money, number or digits")]
     UnknownType(String),
     /// Not the name of a file.
     #[error("expected an audio file name: 1 to {MAX_NAME_CHARS} characters without / or \\")]
     BadVoiceName,
+    /// A text of only spaces and punctuation.
+    #[error("expected text with at least one word or number")]
+    NoWords,
+    /// One text is too long.
+    #[error("expected at most {MAX_TEXT_CHARS} characters of text, found {found}")]
+    TextTooLong {
+        /// Its characters.
+        found: usize,
+    },
+    /// The texts together are too long.
+    #[error("expected at most {MAX_MESSAGE_CHARS} characters of text in one message")]
+    MessageTooLong,
     /// It does not fit its type.
     #[error(transparent)]
     Unspeakable(#[from] SpeechError),
@@ -132,6 +188,7 @@ mod tests {
         let taken = [
             ("voice", "prompt1.wav", "prompt1.wav"),
             ("voice", " 欢迎.wav ", "欢迎.wav"),
+            ("text", " 您好，\r\n张三\u{200b}\0", "您好， 张三"),
             ("time", "2013-07-30", "2013-07-30"),
             ("time", "2013-07-30 08:05", "2013-07-30 08:05"),
             ("time", "08:05", "08:05"),
@@ -144,13 +201,15 @@ mod tests {
             for lang in Lang::ALL {
                 let parsed = Content::parse(kind, content, lang).expect("it is taken");
                 assert_eq!((parsed.kind(), parsed.text()), (kind, as_text));
-                assert_eq!(parsed.spoken().is_none(), kind == "voice");
+                assert_eq!(parsed.spoken().is_none(), matches!(kind, "voice" | "text"));
             }
         }
         let refused = [
             ("", "x", "unknown type"),
             ("Voice", "x.wav", "unknown type"),
-            ("text", "hello", "unknown type"),
+            ("song", "hello", "unknown type"),
+            ("text", " ，。", "at least one word"),
+            ("text", &"长".repeat(501), "at most 500 characters"),
             ("voice", "", "audio file"),
             ("voice", "../secret.wav", "audio file"),
             ("voice", "a\\b.wav", "audio file"),

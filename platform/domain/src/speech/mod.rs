@@ -35,16 +35,20 @@
 mod agreement;
 mod en;
 mod error;
+mod expand;
 mod lexicon;
 mod names;
 #[cfg(test)]
 mod oracle;
+mod pronunciations;
 mod token;
 mod value;
 mod zh;
 
 pub use error::SpeechError;
+pub use expand::expand;
 pub use lexicon::{Word, lexicon, required_tokens};
+pub use pronunciations::Pronunciations;
 pub use token::{Gap, Token, written};
 
 use serde::{Deserialize, Serialize};

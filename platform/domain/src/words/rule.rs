@@ -1,5 +1,5 @@
 use super::Words;
-use crate::{batch, campaign, policy};
+use crate::{batch, campaign, contents, policy};
 
 /// A rule or a limit by the name under which it is stored with a call. What is no rule's name is the
 /// trunk or whatever else the name names, and is given as it is.
@@ -14,6 +14,7 @@ pub fn rule(name: &str) -> Words {
         "account" => ("账号的并发数", "the account's concurrent call limit"),
         "queue_max_wait" => ("等待空闲线路超时", "Timed out waiting for a line"),
         "contents_renderable" => ("播报内容无法合成", "The message cannot be rendered"),
+        contents::SPEECH_RULE => ("语音合成失败或超时", "Text to speech failed or timed out"),
         "request_readable" => ("无法读取已保存的请求", "The stored request cannot be read"),
         batch::CANCELLED_RULE => ("批次已取消", "The batch was cancelled"),
         campaign::PAUSED_RULE => ("任务已暂停", "The campaign was paused"),

@@ -46,6 +46,7 @@ mod requests;
 pub(super) mod resources;
 mod secrets;
 mod sessions;
+mod speech;
 mod spelling;
 mod system;
 mod test_events;
@@ -71,7 +72,7 @@ pub(super) fn operations() -> impl OpenApi {
         (recordings::RecordingsApi, browser_tokens::BrowserTokensApi),
         api_keys::ApiKeysApi,
         secrets::SecretsApi,
-        (audit::AuditApi, requests::RequestsApi),
+        (audit::AuditApi, requests::RequestsApi, speech::SpeechApi),
         (media::MediaApi, flows::FlowsApi, voicemails::VoicemailsApi, reports::ReportsApi),
         (agents::AgentsApi, agents::queue_calls::QueueCallsApi),
         (agents::flow_calls::FlowCallsApi, agents::streams::StreamsApi),

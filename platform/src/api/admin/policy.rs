@@ -52,6 +52,8 @@ enum PolicySource {
 #[oai(rename_all = "camelCase")]
 struct PromptPacks {
     prompt_packs: Vec<PromptPack>,
+    /// Whether the operator has configured text to speech.
+    text_to_speech: bool,
 }
 
 /// One language's audio clips for speaking numbers, amounts, dates and times.
@@ -136,6 +138,9 @@ impl PolicyApi {
                 warnings: pack.warnings().iter().map(localized).collect(),
             }
         });
-        Ok(Json(PromptPacks { prompt_packs: shown.into() }))
+        Ok(Json(PromptPacks {
+            prompt_packs: shown.into(),
+            text_to_speech: app.settings().speech.has_provider(),
+        }))
     }
 }

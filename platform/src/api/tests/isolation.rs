@@ -147,6 +147,8 @@ fn operations() -> Vec<Operation> {
         "deleteQueue",
         "deleteSchedule",
         "deleteCallerIdPool",
+        "deleteMessageTemplate",
+        "deletePronunciation",
         "deleteApplication",
         "deleteSubAccount",
         "rotateAccountToken",
@@ -219,7 +221,7 @@ async fn exported(world: &World) -> (String, String) {
 
 #[tokio::test]
 async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
-    let world = World::with_people().await;
+    let world = World::with_people_and(super::world::SPEECH).await;
     let attempt = world.finished_notice().await;
     let delivery = format!("msg_{}", attempt.queued.call_id);
     world.trace_sip(&attempt);
@@ -306,6 +308,8 @@ async fn no_operation_opens_to_a_credential_that_it_is_not_for() {
             ("deadLetterId", "job_1"),
             ("callerId", "01080001001"),
             ("pool", "north"),
+            ("template", "bill"),
+            ("word", "SQL"),
             ("inboundNumber", "01080002000"),
             ("agentNumber", "1001"),
             ("agentNo", "1001"),

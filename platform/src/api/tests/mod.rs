@@ -40,6 +40,7 @@ mod resources;
 mod room;
 mod saved_files;
 mod sign_in;
+mod speech;
 mod talks;
 mod test_events;
 mod timelines;

@@ -37,6 +37,7 @@ use crate::api::OperatorToken;
 use crate::clock::{SystemClock, SystemRandom};
 use crate::http;
 use crate::ports::{Minting, Pokes, Watchers};
+use crate::speech_provider::Provider;
 
 /// The published document's sample account, its token and its application.
 pub(crate) const ACCOUNT: &str = "abcdefghijklmnopqrstuvwxyz012345";
@@ -50,6 +51,9 @@ pub(crate) const OTHER_TOKEN: &str = "ffffffffffffffffffffffffffffffff";
 /// A suspended account and its token.
 pub(crate) const SUSPENDED: &str = "suspended";
 pub(crate) const SUSPENDED_TOKEN: &str = "eeeeeeeeeeeeeeeeeeeeeeeeeeeeeeee";
+
+/// Settings with a text-to-speech provider that answers every text with the same tone.
+pub(crate) const SPEECH: &str = "speech: { command: [cat, \"FOLDER/prompt.wav\"] }\n";
 
 pub(crate) const TENANTS: &str = r#"
 trunks:
@@ -146,6 +150,7 @@ impl World {
              http: {{ listen: \"127.0.0.1:8080\" }}\nsip: {{ listen: [\"udp:127.0.0.1:5060\"] }}\n\
              rtp: {{ address: 127.0.0.1, ports: 20000-20999 }}\n"
         );
+        let settings = settings.replace("FOLDER", &folder.path().display().to_string());
         let settings = Settings::from_text("yunling.yaml", &settings, folder.path()).unwrap();
         let keyring = Keyring::open(&settings.data_dir, &SystemRandom).unwrap();
         let operator = OperatorToken::open(&settings.data_dir, &SystemRandom).unwrap();
@@ -166,6 +171,9 @@ impl World {
             events: Arc::new(Watchers::default()),
         };
         let app = App::assemble(parts).await.unwrap();
+        if let Some(provider) = Provider::of(&app.settings().speech).unwrap() {
+            app.synthesis().connect(Arc::new(provider));
+        }
         let documents =
             [documents::read("tenants.yaml", TENANTS, folder.path(), &|_| None).unwrap()];
         apply(&app, &Operator::proven("test"), &documents, Options::default()).await.unwrap();

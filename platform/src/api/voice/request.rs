@@ -1,6 +1,7 @@
 //! What the voice surface takes: its description, exact, and its bytes as they came, which the use
 //! cases read as generously as RESOLUTIONS.md says.
 
+use std::collections::BTreeMap;
 use std::marker::PhantomData;
 
 use poem::{Body, Request, RequestBody, Result};
@@ -82,6 +83,9 @@ pub(super) struct NoticeRequest {
     /// The items to play, in order.
     #[oai(validator(min_items = 1, max_items = 50))]
     contents: Vec<NoticeContent>,
+    /// Addition: a value for each `{name}` in the contents.
+    #[oai(skip_serializing_if_is_none)]
+    variables: Option<BTreeMap<String, Text>>,
     /// Your own data, returned in the result callback. At most 4 KiB of UTF-8.
     #[oai(skip_serializing_if_is_none)]
     userdata: Option<Text>,
@@ -127,6 +131,9 @@ pub(super) struct BatchNoticeRequest {
     /// The items to play, in order.
     #[oai(validator(min_items = 1, max_items = 50))]
     contents: Vec<NoticeContent>,
+    /// Addition: a value for each `{name}` in the contents.
+    #[oai(skip_serializing_if_is_none)]
+    variables: Option<BTreeMap<String, Text>>,
     /// Your own data, returned in every result callback. At most 4 KiB of UTF-8.
     #[oai(skip_serializing_if_is_none)]
     userdata: Option<Text>,
@@ -190,7 +197,9 @@ pub(super) struct NoticeContent {
     kind: ContentType,
     /// `voice`: an audio file in the application's media library. `time`: `YYYY-MM-DD`,
     /// `YYYY-MM-DD HH:mm:ss` or `HH:mm`. `money`: an amount in yuan with at most 2 decimals. `number`:
-    /// a cardinal number. `digits`: digits and letters, read one by one.
+    /// a cardinal number. `digits`: digits and letters, read one by one. Additions: `text`: free text of
+    /// at most 500 characters, if the operator has configured text to speech. `template`: the name of a
+    /// message template.
     content: Text,
     /// Addition: the language of this item.
     #[oai(skip_serializing_if_is_none)]
@@ -211,6 +220,10 @@ pub(super) enum ContentType {
     Number,
     /// Digits and letters, one by one.
     Digits,
+    /// Addition: free text.
+    Text,
+    /// Addition: a message template.
+    Template,
 }
 
 /// A language of the prompt packs.

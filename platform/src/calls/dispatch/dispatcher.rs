@@ -11,8 +11,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
 use yunling_app::Directory;
-use yunling_domain::batch::CANCELLED_RULE;
-use yunling_domain::campaign;
+use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::event::EventBody;
 use yunling_domain::{Fault, Micros};
 use yunling_store::attempts::platform_side::{
@@ -23,6 +22,7 @@ use yunling_store::batches::platform_side::park;
 use yunling_store::{BULK_ROWS, Lane, StoreError, resources};
 
 use super::admission::Full;
+use super::expiry::{CANCELLED, WAITED_TOO_LONG, expiry};
 use super::gate::{Passed, Verdict, Wanted};
 use super::halted::Halt;
 use super::origin::Origin;
@@ -47,29 +47,10 @@ const ENDS_LOOK: Duration = Duration::from_millis(50);
 /// How long to leave the database alone after it failed.
 const AFTER_FAILURE: Duration = Duration::from_millis(500);
 
-/// Why a row is given up that no line came free for.
-const WAITED_TOO_LONG: (&str, Fault) = ("queue_max_wait", Fault::Platform);
-
 /// When a row comes again whose batch was resumed before this node has heard of it.
 const PARK_LOOK_MS: i64 = 250;
 /// When a batch's row comes again whose account is suspended, or that came outside of the hours.
 const SUSPENDED_LOOK_MS: i64 = 15_000;
-/// Why a row of a cancelled batch is given up.
-const CANCELLED: (&str, Fault) = (CANCELLED_RULE, Fault::Client);
-
-/// Why a row is given up whose deadline has passed.
-fn expiry(attempt: &Attempt) -> (&'static str, Fault) {
-    match attempt.queued.rule.as_deref() {
-        Some(CANCELLED_RULE) => CANCELLED,
-        Some(campaign::PAUSED_RULE) => (campaign::PAUSED_RULE, Fault::Client),
-        Some(campaign::CANCELLED_RULE) => (campaign::CANCELLED_RULE, Fault::Client),
-        Some(rule) => match campaign::Rule::by_name(rule) {
-            Some(rule) => (rule.name(), Fault::Client),
-            None => WAITED_TOO_LONG,
-        },
-        None => WAITED_TOO_LONG,
-    }
-}
 
 /// The dispatcher of one node.
 pub(crate) struct Dispatcher {
@@ -174,7 +155,7 @@ impl Dispatcher {
             }
             for attempt in claimed.due {
                 let log = self.log_of(&attempt);
-                self.waiting.put(Waiter { attempt, log, until: None, waited_for: None });
+                self.waiting.put(Waiter::new(attempt, log, None));
             }
             // Only now, so that the claimed rows are kept for the next round.
             caught_up?;
@@ -272,7 +253,13 @@ impl Dispatcher {
                 continue;
             }
             if row.attempt.queued.deadline_at <= now {
-                let (rule, fault) = row.waited_for.map_or(WAITED_TOO_LONG, |full| full.expiry());
+                let (rule, fault) = match row.waited_for {
+                    _ if row.texts.delay_notice(&row.attempt.queued) => {
+                        (SPEECH_RULE, Fault::Platform)
+                    }
+                    Some(full) => full.expiry(),
+                    None => WAITED_TOO_LONG,
+                };
                 self.drop_row(row.attempt, row.log, rule, fault);
                 continue;
             }
@@ -311,6 +298,17 @@ impl Dispatcher {
             {
                 self.withheld.push(row.attempt.id);
                 continue;
+            }
+            match row.texts.are_ready(&self.context, queued) {
+                Ok(true) => {}
+                Ok(false) => {
+                    self.waiting.put(row);
+                    continue;
+                }
+                Err((rule, fault)) => {
+                    self.drop_row(row.attempt, row.log, rule, fault);
+                    continue;
+                }
             }
             let origin = Origin::of(&row.attempt, &directory);
             let verdict = match full.get(&origin) {
@@ -390,7 +388,7 @@ impl Dispatcher {
         self.running.spawn(runtime::supervise(
             Arc::clone(&self.context),
             row.attempt,
-            runtime::Launch::Dispatched(passed),
+            runtime::Launch::Dispatched(passed, row.texts.into_speech()),
             registration,
         ));
     }
@@ -411,7 +409,7 @@ impl Dispatcher {
                 let run = runtime::supervise(
                     context,
                     attempt,
-                    runtime::Launch::Dispatched(passed),
+                    runtime::Launch::Dispatched(passed, Default::default()),
                     registration,
                 );
                 self.running.spawn(run);
@@ -419,12 +417,7 @@ impl Dispatcher {
             }
             Verdict::Wait(full) if full.is_leasing => {
                 self.context.conversations.postpone(&attempt.queued.conversation_id, &registration);
-                return self.waiting.put(Waiter {
-                    attempt,
-                    log,
-                    until: full.until,
-                    waited_for: None,
-                });
+                return self.waiting.put(Waiter::new(attempt, log, full.until));
             }
             Verdict::Wait(full) => (full.limit().to_owned(), full.expiry().1),
             Verdict::Refuse { code, rule } => (rule.to_owned(), code.fault),

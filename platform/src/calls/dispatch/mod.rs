@@ -2,9 +2,11 @@
 
 pub(super) mod admission;
 pub(super) mod dispatcher;
+mod expiry;
 pub(super) mod gate;
 pub(super) mod halted;
 mod leases;
 mod origin;
 pub(super) mod requeue;
+mod speech;
 pub(super) mod waiting;

@@ -7,6 +7,7 @@ use yunling_domain::{AccountId, Micros};
 use yunling_store::attempts::{Attempt, AttemptLane};
 
 use super::admission::Full;
+use super::speech::Texts;
 use crate::calls::runtime::event_log::EventLog;
 
 /// How many rows of a lane wait here at most; the others wait in the database. Each lane has its
@@ -36,6 +37,13 @@ pub(crate) struct Waiter {
     pub(crate) until: Option<Micros>,
     /// What it waited for when it was last looked at; its story has told so.
     pub(crate) waited_for: Option<Full>,
+    pub(super) texts: Texts,
+}
+
+impl Waiter {
+    pub(super) fn new(attempt: Attempt, log: EventLog, until: Option<Micros>) -> Self {
+        Self { attempt, log, until, waited_for: None, texts: Texts::default() }
+    }
 }
 
 impl Waiting {
@@ -50,7 +58,9 @@ impl Waiting {
     /// Accounts that have enough rows of a lane here.
     pub(crate) fn saturated(&self) -> Vec<(AttemptLane, AccountId)> {
         let waiters = self.rows.iter().map(|row| {
-            let for_trunks = row.waited_for.as_ref().is_some_and(Full::is_for_trunks);
+            // A notice that waits for its text keeps no other from a line either.
+            let for_trunks = row.waited_for.as_ref().is_some_and(Full::is_for_trunks)
+                || row.texts.delay_notice(&row.attempt.queued);
             (row.attempt.queued.lane, &row.attempt.queued.account, for_trunks)
         });
         saturated(waiters)

@@ -9,6 +9,7 @@ mod interrupted;
 mod invitation;
 mod leg;
 mod leg_writer;
+mod pending_prompts;
 mod playback;
 mod program;
 mod recorder;

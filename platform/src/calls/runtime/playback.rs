@@ -3,16 +3,21 @@
 use std::sync::Arc;
 use std::time::Instant;
 
+use futures_util::FutureExt as _;
+use futures_util::future::BoxFuture;
 use yunling_app::click_to_call::voices;
 use yunling_app::config::directory::Application;
-use yunling_app::media::render::{Piece, Rendered};
+use yunling_app::media::render::{Piece, Rendered, render_prompt};
 use yunling_app::requests::click_spec::VoiceNames;
 use yunling_domain::Micros;
 use yunling_domain::centre::PhoneType;
+use yunling_domain::contents::Content;
 use yunling_domain::conversation::{Input, LegInput, Party, PlayEnd, Segment};
 use yunling_domain::event::EventBody;
 use yunling_switch_contract::{Command, Play, PlayId, PlayItem, PlayMode, Prompt};
 
+use super::leg::Place;
+use super::pending_prompts::Loaded;
 use super::task::Task;
 
 /// Announcements are numbered from here, apart from the state machine's plays.
@@ -29,8 +34,42 @@ pub(super) enum Prompts {
 impl Task<'_> {
     /// Plays to one leg, in place of its current play.
     pub(super) async fn play(&mut self, at: Micros, party: Party, play: u32, what: Segment) {
+        self.pending_prompts.cancel(party);
+        let loaded = match self.load(what) {
+            None => Loaded::default(),
+            Some((false, loading)) => loading.await,
+            Some((true, mut loading)) => match (&mut loading).now_or_never() {
+                Some(loaded) => loaded,
+                None => {
+                    self.stop_play(party, play.saturating_sub(1)).await;
+                    return self.pending_prompts.add(party, play, loading);
+                }
+            },
+        };
+        self.play_loaded(at, party, play, what, loaded).await;
+    }
+
+    /// Plays a prompt that had to wait for its texts, unless its leg has ended since.
+    pub(super) async fn play_pending(&mut self, party: Party, play: u32, loaded: Loaded) {
+        if !matches!(self.leg(party).place, Place::Over) {
+            let at = self.anchor.now();
+            Box::pin(self.play_loaded(at, party, play, Segment::Prompt, loaded)).await;
+        }
+    }
+
+    async fn play_loaded(
+        &mut self,
+        at: Micros,
+        party: Party,
+        play: u32,
+        what: Segment,
+        (pieces, problems): Loaded,
+    ) {
+        for why in problems {
+            self.emit(at, Some(party), EventBody::VoiceMissing { what, why });
+        }
         let mode = if what.repeats() { PlayMode::Repeated } else { PlayMode::Once };
-        if !self.start_play(at, party, play, what, mode).await {
+        if !self.start_play(at, party, play, what, mode, pieces).await {
             self.stop_play(party, play.saturating_sub(1)).await;
             if !what.repeats() {
                 self.feed(
@@ -41,7 +80,8 @@ impl Task<'_> {
         }
     }
 
-    pub(super) async fn stop_play(&self, party: Party, play: u32) {
+    pub(super) async fn stop_play(&mut self, party: Party, play: u32) {
+        self.pending_prompts.cancel(party);
         let leg = self.leg(party).id.clone();
         self.engine.direct(Command::StopPlay { leg, play: PlayId(play) }).await;
     }
@@ -50,7 +90,7 @@ impl Task<'_> {
     pub(super) async fn announce(&mut self, at: Micros, party: Party, what: Segment) {
         self.leg_mut(party).announcements += 1;
         let play = ANNOUNCEMENTS + self.leg(party).announcements;
-        self.start_play(at, party, play, what, PlayMode::Over).await;
+        self.start_play(at, party, play, what, PlayMode::Over, Vec::new()).await;
     }
 
     /// Returns false if the audio is missing.
@@ -61,14 +101,9 @@ impl Task<'_> {
         play: u32,
         what: Segment,
         mode: PlayMode,
+        loaded: Vec<Piece>,
     ) -> bool {
         let app = &self.context.app;
-        let loaded = match what {
-            Segment::Prompt | Segment::QueueMusic => {
-                Box::pin(self.render_loaded(at, party, what)).await
-            }
-            _ => Vec::new(),
-        };
         let mut items: Vec<PlayItem> = match &self.prompts {
             _ if !loaded.is_empty() => loaded.iter().map(item).collect(),
             _ if what == Segment::Prompt => return false,
@@ -122,22 +157,21 @@ impl Task<'_> {
         elapsed_ms.map_or(0, |elapsed_ms| ms.saturating_sub(elapsed_ms))
     }
 
-    /// Renders the prompt that the contact-centre program has loaded.
-    async fn render_loaded(&mut self, at: Micros, party: Party, what: Segment) -> Vec<Piece> {
-        let Some(centre) = &mut self.centre else { return Vec::new() };
+    /// Takes the prompt that the contact-centre program has loaded. Returns whether it has a text,
+    /// and its rendering.
+    fn load(&mut self, what: Segment) -> Option<(bool, BoxFuture<'static, Loaded>)> {
+        let is_loaded = matches!(what, Segment::Prompt | Segment::QueueMusic);
+        let centre = self.centre.as_mut().filter(|_| is_loaded)?;
         let mut prompt = std::mem::take(&mut centre.pending.prompt);
-        let library = prompt
-            .library
-            .as_ref()
-            .and_then(|id| centre.account.applications.get(id))
-            .unwrap_or(&centre.application);
-        let pieces =
-            yunling_app::media::render::render_prompt(&self.context.app, library, &mut prompt)
-                .await;
-        for why in prompt.problems {
-            self.emit(at, Some(party), EventBody::VoiceMissing { what, why });
-        }
-        pieces
+        let library = prompt.library.as_ref().and_then(|id| centre.account.applications.get(id));
+        let library = Arc::clone(library.unwrap_or(&centre.application));
+        let (app, account) = (self.context.app.clone(), Arc::clone(&centre.account));
+        let has_text = prompt.contents.iter().any(|(item, _)| matches!(item, Content::Text { .. }));
+        let loading = async move {
+            let pieces = render_prompt(&app, &account, &library, &mut prompt).await;
+            (pieces, prompt.problems)
+        };
+        Some((has_text, Box::pin(loading)))
     }
 }
 

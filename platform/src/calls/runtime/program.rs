@@ -7,13 +7,17 @@ use yunling_app::agents::flow_calls::{FlowSpec, has_flow};
 use yunling_app::campaigns::brief::{self, Brief};
 use yunling_app::compliance::callee_caps::{self, CapCheck};
 use yunling_app::conversations::status_callbacks::Listener;
+use yunling_app::media::speech::Speech;
 use yunling_app::requests::cache::request_of;
 use yunling_app::requests::click_spec::{ClickSpec, Side, VoiceNames};
 use yunling_app::{App, AppError, media};
+use yunling_domain::contents::SPEECH_RULE;
 use yunling_domain::conversation::{
     Conversation, DialOptions, Ringback, Voices, click_to_call, notice,
 };
-use yunling_domain::error_code::{DATABASE_UNAVAILABLE, INTERNAL, OVERLOADED, SHUTTING_DOWN};
+use yunling_domain::error_code::{
+    DATABASE_UNAVAILABLE, INTERNAL, OVERLOADED, SHUTTING_DOWN, SPEECH_UNAVAILABLE,
+};
 use yunling_domain::{Fault, policy};
 use yunling_store::RequestKind;
 use yunling_store::attempts::{AttemptLane, NewAttempt};
@@ -50,6 +54,7 @@ pub(super) async fn load(
     app: &App,
     row: &NewAttempt,
     passed: &Passed,
+    speech: &Speech,
 ) -> Result<Program, NotStarted> {
     // A queue campaign's call is left to the node that has the agents.
     if row.info.is_some() && !app.centre().is_some_and(|centre| centre.runs(&row.account)) {
@@ -70,11 +75,19 @@ pub(super) async fn load(
             RequestKind::Notice
             | RequestKind::Captcha
             | RequestKind::Batch
-            | RequestKind::Campaign => notice(app, row, passed, request).await,
+            | RequestKind::Campaign => notice(app, row, passed, request, speech).await,
         }
     };
     match loaded.await {
         Ok(program) => program.map_err(|rule| NotStarted::Refused(rule, Fault::Client)),
+        // The message was changed or unreadable when its texts were synthesised.
+        Err(error) if error.code == SPEECH_UNAVAILABLE => {
+            Err(if app.settings().speech.has_provider() {
+                NotStarted::Retry
+            } else {
+                NotStarted::Refused(SPEECH_RULE, Fault::Platform)
+            })
+        }
         Err(error) => {
             tracing::warn!(%error, "failed to start a conversation");
             if [DATABASE_UNAVAILABLE, OVERLOADED, SHUTTING_DOWN].contains(&error.code) {
@@ -138,11 +151,15 @@ async fn notice(
     row: &NewAttempt,
     passed: &Passed,
     request: NewRequest,
+    speech: &Speech,
 ) -> Result<Result<Program, &'static str>, AppError> {
     let (kind, mut cap) = (request.kind, None);
     let spec = if kind == RequestKind::Campaign {
         match brief::run(app, row, request.spec).await? {
             Brief::Say(spec) => spec,
+            Brief::Queue { greeting, .. } if !speech.covers(&greeting) => {
+                return Err(AppError::new(SPEECH_UNAVAILABLE));
+            }
             Brief::Queue { queue, greeting, variables, user_data } => {
                 return centre::campaign_program(
                     app, row, passed, queue, greeting, variables, user_data,
@@ -161,7 +178,7 @@ async fn notice(
         }
         spec(&request)?
     };
-    let mut rendered = media::render(app, &passed.application, &spec).await?;
+    let mut rendered = media::render(app, &passed.application, &spec, speech).await?;
     if kind == RequestKind::Captcha {
         media::render::introduce_code(app, &spec, &mut rendered);
     }

@@ -7,6 +7,7 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use tracing::field::Empty;
 use tracing::{Instrument, Span};
+use yunling_app::media::speech::Speech;
 use yunling_app::recordings::{self, End};
 use yunling_app::trace_context;
 use yunling_domain::RecordingId;
@@ -33,7 +34,7 @@ const HANG_UP_TIMEOUT: Duration = Duration::from_secs(10);
 /// How a conversation gets its program.
 pub(crate) enum Launch {
     /// From its stored request, once the first leg has passed the gate.
-    Dispatched(Box<Passed>),
+    Dispatched(Box<Passed>, Speech),
     Prepared(Box<program::Program>),
 }
 
@@ -96,8 +97,8 @@ async fn run(
 ) -> Result<Option<RecordingId>, NotStarted> {
     // Boxed, so that a call in progress holds no memory for its start and end.
     let (program, passed) = match launch {
-        Launch::Dispatched(passed) => (
-            Box::new(Box::pin(program::load(&context.app, &row.queued, &passed)).await?),
+        Launch::Dispatched(passed, speech) => (
+            Box::new(Box::pin(program::load(&context.app, &row.queued, &passed, &speech)).await?),
             Some(passed),
         ),
         Launch::Prepared(program) => (program, None),

@@ -24,6 +24,7 @@ use yunling_switch_contract::{Command, Event, EventKind, PlayEnd};
 use super::anchor::Anchor;
 use super::leg::{Leg, Place};
 use super::leg_writer::LegWriter;
+use super::pending_prompts::PendingPrompts;
 use super::playback::Prompts;
 use super::program::{self, NotStarted, Program};
 use super::recorder::Recorder;
@@ -56,6 +57,7 @@ pub(super) struct Task<'a> {
     pub(super) row: &'a Attempt,
     pub(super) route: &'a mut Route,
     pub(super) prompts: Prompts,
+    pub(super) pending_prompts: PendingPrompts,
     /// Indexed by [`Party`].
     pub(super) legs: Vec<Leg>,
     pub(super) engine: EngineClient,
@@ -109,6 +111,7 @@ impl<'a> Task<'a> {
             row,
             route,
             prompts,
+            pending_prompts: PendingPrompts::default(),
             legs: vec![Leg::new(Party::FIRST, row.queued.clone(), writer, passed)],
             engine: context.engine_client(),
             timers: Timers::default(),
@@ -208,6 +211,7 @@ impl<'a> Task<'a> {
                 Alarm::Channel(party) => self.try_dial(self.anchor.now(), party).await?,
                 Alarm::HangUp(party, why) => self.hang_up(self.anchor.now(), party, why).await,
             },
+            (party, play, loaded) = self.pending_prompts.next() => self.play_pending(party, play, loaded).await,
             begun = self.recorder.begun() => self.recording_begun(begun).await,
             Some(mail) = self.commands.recv() => match *mail {
                 Mail::AddParty(command) => self.propose(command),

@@ -21,9 +21,15 @@ pub(crate) struct Dev {
 impl Dev {
     /// Blocks until the server has printed its address.
     pub(crate) fn start() -> Self {
+        Self::start_with(&[])
+    }
+
+    /// The same with more options.
+    pub(crate) fn start_with(options: &[&str]) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let data = folder.path().join("data");
         let arguments = ["dev", "--http", "127.0.0.1:0", "--data", data.to_str().unwrap()];
+        let arguments = [&arguments[..], options].concat();
         // Two that start at once would both find port 5060 free.
         let starting =
             std::fs::File::create(Path::new(env!("CARGO_TARGET_TMPDIR")).join("dev.lock")).unwrap();

@@ -42,6 +42,7 @@ pub(crate) mod round_trips;
 pub(crate) mod sipp;
 pub(crate) mod softphone;
 pub(crate) mod sound;
+pub(crate) mod speech;
 pub(crate) mod states;
 pub(crate) mod steps;
 pub(crate) mod stereo;

@@ -98,7 +98,7 @@ async fn decide_and_store(
         Some(pool) => Some(caller_id_pools::check(account, application, "fromPool", &pool)?),
         None => request.from.text().and_then(|from| number("from", from).ok()),
     };
-    let checked = examine(app, application, request, from, place).await?;
+    let checked = examine(app, account, application, request, from, place).await?;
     let total = checked.to.total();
     room_for(app, account, total).await?;
     let answered = load::Answered { envelope, place: place.clone() };
@@ -113,12 +113,14 @@ async fn decide_and_store(
 /// from the threads that serve calls: a hundred thousand numbers take a while.
 async fn examine(
     app: &App,
+    account: &Arc<Account>,
     application: &Arc<Application>,
     request: NoticeRequest,
     from: Option<Number>,
     place: &BatchPlace,
 ) -> Result<Checked<Numbers>, AppError> {
     let (app, application, place) = (app.clone(), Arc::clone(application), place.clone());
+    let account = Arc::clone(account);
     let examined = background::run(move || {
         let _place = place;
         let limit = app.settings().calls.batch_max_numbers;
@@ -136,7 +138,7 @@ async fn examine(
             }
         };
         let read = |to: &str| numbers::read(to, limit, ask);
-        let checked = validate::check(&request, &application, read)?;
+        let checked = validate::check(&app, &request, &account, &application, read)?;
         asked.unwrap_or_else(|| Err(AppError::new(NO_CALLER_ID)))?;
         Ok(checked)
     });

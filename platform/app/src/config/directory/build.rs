@@ -8,8 +8,8 @@ use super::{
 };
 use crate::config::documents::{
     AccountDoc, AccountStatus, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, CodecName,
-    IdentityName, Limits, MediaDoc, ReliableName, ResourceKind, Role, RouteDoc, SecretName,
-    SrtpName, TrunkDoc, UserDoc,
+    IdentityName, Limits, MediaDoc, MessageTemplateDoc, PronunciationDoc, ReliableName,
+    ResourceKind, Role, RouteDoc, SecretName, SrtpName, TrunkDoc, UserDoc,
 };
 use crate::config::stored::{StoredDoc, StoredSecret, seal_place};
 use crate::secrets::{Keyring, Plain, TokenHash, WebhookSecret};
@@ -18,9 +18,10 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use yunling_domain::calendar::Calendar;
-use yunling_domain::campaign::{Caps, Lines};
+use yunling_domain::campaign::{Caps, ContentTemplate, Lines};
 use yunling_domain::centre::Routing;
 use yunling_domain::policy::{CallerIdFacts, RouteTable, voice_destinations};
+use yunling_domain::speech::Pronunciations;
 use yunling_domain::{AccountId, ApplicationId, NumberFormat, admission};
 use yunling_store::trunk_states::Draining;
 
@@ -42,6 +43,8 @@ pub(crate) struct Ingredients<'a> {
     pub(crate) zone: chrono_tz::Tz,
     /// For accounts that name none.
     pub(crate) queue_max_len: u32,
+    /// For accounts that name none.
+    pub(crate) speech_chars_per_min: u32,
     pub(crate) calendar: &'a Arc<Calendar>,
     pub(crate) revisions: super::centre::Revisions,
 }
@@ -131,6 +134,8 @@ struct Children<'a> {
     applications: HashMap<&'a str, Vec<(&'a StoredDoc, ApplicationDoc)>>,
     caller_ids: HashMap<&'a str, Vec<CallerIdDoc>>,
     caller_id_pools: HashMap<&'a str, BTreeMap<String, Lines>>,
+    pronunciations: HashMap<&'a str, Pronunciations>,
+    message_templates: HashMap<&'a str, BTreeMap<String, ContentTemplate>>,
     agent_phones: HashMap<&'a str, AgentPhones>,
     /// By account and appid.
     media: HashMap<(&'a str, &'a str), BTreeMap<String, MediaRef>>,
@@ -155,6 +160,17 @@ impl<'a> Children<'a> {
                     let pool = read::<CallerIdPoolDoc>(stored);
                     let pool = pool.map(|pool| (stored.key.clone(), pool.lines()));
                     children.caller_id_pools.entry(account).or_default().extend(pool);
+                }
+                ResourceKind::Pronunciation => {
+                    if let Some(doc) = read::<PronunciationDoc>(stored) {
+                        let list = children.pronunciations.entry(account).or_default();
+                        list.add(doc.text.as_str(), doc.say_as.as_str());
+                    }
+                }
+                ResourceKind::MessageTemplate => {
+                    let template = read::<MessageTemplateDoc>(stored);
+                    let template = template.map(|doc| (stored.key.clone(), doc.item()));
+                    children.message_templates.entry(account).or_default().extend(template);
                 }
                 ResourceKind::Agent => {
                     if let Some(agent) = read(stored) {
@@ -224,6 +240,11 @@ fn account(
         },
         cdr_keep_days: doc.cdr_keep_days.map(|days| days.get()),
         caller_id_pools: children.caller_id_pools.remove(id.as_str()).unwrap_or_default(),
+        speech_chars_per_min: limits
+            .speech_chars_per_min
+            .map_or(ingredients.speech_chars_per_min, |limit| limit.get()),
+        pronunciations: children.pronunciations.remove(id.as_str()).unwrap_or_default(),
+        message_templates: children.message_templates.remove(id.as_str()).unwrap_or_default(),
         agent_phones: children.agent_phones.remove(id.as_str()).unwrap_or_default(),
         applications: applications.collect(),
         routing: Arc::new(Routing {

@@ -72,6 +72,16 @@ impl MediaCache {
         Ok(Some(audio))
     }
 
+    /// The audio that is in memory under this key.
+    pub(crate) fn get(&self, key: &str) -> Option<Audio> {
+        self.held().get(key)
+    }
+
+    /// Keeps audio that the database does not have.
+    pub(crate) fn put(&self, key: &Arc<str>, audio: Audio) {
+        self.held().put(key, audio, self.capacity_bytes);
+    }
+
     /// A panic while the lock was held leaves at worst a wrong count of bytes, never wrong audio.
     fn held(&self) -> std::sync::MutexGuard<'_, Held> {
         self.held.lock().unwrap_or_else(PoisonError::into_inner)

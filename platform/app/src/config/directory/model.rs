@@ -9,8 +9,9 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;
 use std::sync::Arc;
 use yunling_domain::admission::Limits;
-use yunling_domain::campaign::{Caps, Lines};
+use yunling_domain::campaign::{Caps, ContentTemplate, Lines};
 use yunling_domain::policy::CallerIdFacts;
+use yunling_domain::speech::Pronunciations;
 use yunling_domain::{AccountId, ApplicationId, NumberClass, NumberFormat};
 
 /// A tenant.
@@ -34,6 +35,12 @@ pub struct Account {
     pub callee_caps: Caps,
     /// Its pools of caller IDs, by name.
     pub caller_id_pools: BTreeMap<String, Lines>,
+    /// How many characters a node synthesises for it per minute.
+    pub speech_chars_per_min: u32,
+    /// Its text-to-speech substitutions.
+    pub pronunciations: Pronunciations,
+    /// Its saved texts, by name.
+    pub message_templates: BTreeMap<String, ContentTemplate>,
     /// Its agents' plain telephones.
     pub agent_phones: AgentPhones,
     /// How long its call records are kept, days; absent: for ever.
@@ -58,6 +65,7 @@ impl Account {
                 max_cps: least(self.limits.max_cps, above.limits.max_cps),
             },
             queue_max_len: self.queue_max_len.min(above.queue_max_len),
+            speech_chars_per_min: self.speech_chars_per_min.min(above.speech_chars_per_min),
             callee_caps: self.callee_caps.and(above.callee_caps),
             ..self
         }

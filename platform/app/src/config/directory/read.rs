@@ -57,6 +57,7 @@ pub(crate) async fn read(app: &App) -> Result<Directory, StoreError> {
         revisions,
         zone: app.settings().zone.0,
         queue_max_len: app.settings().calls.queue_max_len,
+        speech_chars_per_min: app.settings().speech.chars_per_min,
         calendar: &app.settings().calls.national_calendar,
     };
     Ok(build(&docs, ingredients))

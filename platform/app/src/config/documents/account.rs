@@ -1,8 +1,8 @@
 use super::described::document;
 use super::initial::{Initial, SecretField};
 use super::{
-    AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, FlowDoc, InboundNumberDoc, Positive,
-    QueueDoc, ScheduleDoc, Sid, UserDoc,
+    AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, FlowDoc, InboundNumberDoc,
+    MessageTemplateDoc, Positive, PronunciationDoc, QueueDoc, ScheduleDoc, Sid, UserDoc,
 };
 use crate::config::yaml::{Parsed, Text, Zone};
 use crate::secrets::Plain;
@@ -51,6 +51,12 @@ document! {
         /// Caller IDs that are shown by one rule.
         #[serde(default, skip_serializing)]
         pub caller_id_pools: Vec<CallerIdPoolDoc>,
+        /// Its text-to-speech substitutions.
+        #[serde(default, skip_serializing)]
+        pub pronunciations: Vec<PronunciationDoc>,
+        /// Its saved texts.
+        #[serde(default, skip_serializing)]
+        pub message_templates: Vec<MessageTemplateDoc>,
         /// The numbers under which it can be called.
         #[serde(default, skip_serializing)]
         pub inbound_numbers: Vec<InboundNumberDoc>,
@@ -105,6 +111,9 @@ document! {
         pub calls_per_callee_a_day: Option<Positive>,
         /// The same limit per week, starting on Monday.
         pub calls_per_callee_a_week: Option<Positive>,
+        /// Maximum characters synthesised per minute on each node. Default: the node's
+        /// `speech.chars_per_min`.
+        pub speech_chars_per_min: Option<Positive>,
     }
 }
 

@@ -10,8 +10,9 @@ use super::load::{MAX_MEDIA_BYTES, fields, sha256_hex};
 use super::user::unfit_password;
 use super::{
     AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, DocumentFile,
-    FlowDoc, InboundNumberDoc, MediaDoc, MediaName, Name, Origin, QueueDoc, Resource, ResourceKind,
-    Role, RouteDoc, ScheduleDoc, SecretName, Sid, TrunkDoc, UserDoc,
+    FlowDoc, InboundNumberDoc, MediaDoc, MediaName, MessageTemplateDoc, Name, Origin,
+    PronunciationDoc, QueueDoc, Resource, ResourceKind, Role, RouteDoc, ScheduleDoc, SecretName,
+    Sid, TrunkDoc, UserDoc,
 };
 use crate::secrets::{Plain, WebhookSecret};
 use base64::Engine as _;
@@ -222,6 +223,8 @@ fn identify(
             found(&line.number, &line)
         }
         ResourceKind::CallerIdPool => plain::<CallerIdPoolDoc>(doc)?,
+        ResourceKind::Pronunciation => plain::<PronunciationDoc>(doc)?,
+        ResourceKind::MessageTemplate => plain::<MessageTemplateDoc>(doc)?,
         ResourceKind::Schedule => plain::<ScheduleDoc>(doc)?,
         ResourceKind::Queue => plain::<QueueDoc>(doc)?,
         ResourceKind::Agent => {

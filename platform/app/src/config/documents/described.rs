@@ -4,9 +4,9 @@
 use super::{
     AccountDoc, AgentDoc, AgentNumber, ApplicationDoc, AreaCode, Authorities, CallbackUrl,
     CallerIdDoc, CallerIdPoolDoc, CertificateFingerprint, DestinationClass, Email, FlowDoc,
-    FromDomain, InboundNumberDoc, LineNumber, MediaDoc, MediaName, Name, Positive, PressedKey,
-    QueueDoc, RegisterUser, RouteDoc, ScheduleDoc, SecretField, Sid, StreamUrl, TrunkDoc, TrunkUri,
-    UserDoc, WebOrigin, Within,
+    FromDomain, InboundNumberDoc, LineNumber, MediaDoc, MediaName, MessageTemplateDoc, Name,
+    Positive, PressedKey, PronunciationDoc, QueueDoc, RegisterUser, RouteDoc, ScheduleDoc,
+    SecretField, Sid, StreamUrl, TrunkDoc, TrunkUri, UserDoc, WebOrigin, Within,
 };
 use crate::config::settings::Cidr;
 use crate::config::yaml::{Parsed, Text, Zone};
@@ -33,6 +33,8 @@ pub fn schemas() -> Schemas {
         MediaDoc::schema,
         CallerIdDoc::schema,
         CallerIdPoolDoc::schema,
+        PronunciationDoc::schema,
+        MessageTemplateDoc::schema,
         ScheduleDoc::schema,
         QueueDoc::schema,
         AgentDoc::schema,

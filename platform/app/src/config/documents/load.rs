@@ -220,6 +220,8 @@ impl Taking<'_> {
             self.caller_id(&at.key("caller_ids").index(index), sid, place, line);
         }
         self.plains(at, sid, &account.caller_id_pools);
+        self.plains(at, sid, &account.pronunciations);
+        self.plains(at, sid, &account.message_templates);
         self.plains(at, sid, &account.schedules);
         self.plains(at, sid, &account.queues);
         for (index, agent) in account.agents.iter().enumerate() {

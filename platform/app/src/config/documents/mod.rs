@@ -16,7 +16,9 @@ mod flow_paths;
 mod inbound_number;
 mod initial;
 mod load;
+mod message_template;
 mod order;
+mod pronunciation;
 mod queue;
 mod resource;
 mod route;
@@ -46,7 +48,9 @@ pub use inbound_number::InboundNumberDoc;
 pub use initial::SecretField;
 pub(crate) use load::fields;
 pub use load::{DocumentFile, load, load_without_secrets, read, read_sent};
+pub use message_template::MessageTemplateDoc;
 pub(crate) use order::{immediate_hops, in_order, references};
+pub use pronunciation::PronunciationDoc;
 pub use queue::{
     AnnouncementDoc, CallBackDoc, PressedKey, QueueDoc, QueueStrategy, ServiceLevelDoc,
 };

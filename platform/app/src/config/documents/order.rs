@@ -1,8 +1,8 @@
 use super::Fields;
 use super::{
     AccountDoc, AgentDoc, ApplicationDoc, CallerIdDoc, CallerIdPoolDoc, Document, FlowDoc,
-    InboundNumberDoc, MediaDoc, QueueDoc, Reference, ResourceKind, RouteDoc, ScheduleDoc, TrunkDoc,
-    UserDoc,
+    InboundNumberDoc, MediaDoc, MessageTemplateDoc, PronunciationDoc, QueueDoc, Reference,
+    ResourceKind, RouteDoc, ScheduleDoc, TrunkDoc, UserDoc,
 };
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -29,6 +29,8 @@ pub(crate) fn references(kind: ResourceKind, fields: &Fields) -> Vec<Reference> 
         | ResourceKind::Account
         | ResourceKind::User
         | ResourceKind::Application
+        | ResourceKind::Pronunciation
+        | ResourceKind::MessageTemplate
         | ResourceKind::Media => Vec::new(),
     }
 }
@@ -72,6 +74,8 @@ pub(crate) fn in_order(kind: ResourceKind, fields: &Fields) -> Result<Mapping, S
         ResourceKind::Agent => of::<AgentDoc>(fields),
         ResourceKind::Flow => of::<FlowDoc>(fields),
         ResourceKind::InboundNumber => of::<InboundNumberDoc>(fields),
+        ResourceKind::Pronunciation => of::<PronunciationDoc>(fields),
+        ResourceKind::MessageTemplate => of::<MessageTemplateDoc>(fields),
         ResourceKind::Media => of::<MediaDoc>(fields),
     }
 }

@@ -23,6 +23,10 @@ pub enum ResourceKind {
     CallerId,
     /// Line numbers that are shown by one rule.
     CallerIdPool,
+    /// How a word is read in text to speech. Its key is the word.
+    Pronunciation,
+    /// A saved text.
+    MessageTemplate,
     /// Business hours.
     Schedule,
     /// Where callers wait for agents.
@@ -39,7 +43,7 @@ pub enum ResourceKind {
 
 impl ResourceKind {
     /// Every kind.
-    pub const ALL: [Self; 13] = [
+    pub const ALL: [Self; 15] = [
         Self::Trunk,
         Self::Route,
         Self::Account,
@@ -47,6 +51,8 @@ impl ResourceKind {
         Self::Application,
         Self::CallerId,
         Self::CallerIdPool,
+        Self::Pronunciation,
+        Self::MessageTemplate,
         Self::Schedule,
         Self::Queue,
         Self::Agent,
@@ -65,6 +71,8 @@ impl ResourceKind {
             Self::Application => "application",
             Self::CallerId => "caller_id",
             Self::CallerIdPool => "caller_id_pool",
+            Self::Pronunciation => "pronunciation",
+            Self::MessageTemplate => "message_template",
             Self::Schedule => "schedule",
             Self::Queue => "queue",
             Self::Agent => "agent",
@@ -84,6 +92,8 @@ impl ResourceKind {
             Self::Application => "applications",
             Self::CallerId => "caller_ids",
             Self::CallerIdPool => "caller_id_pools",
+            Self::Pronunciation => "pronunciations",
+            Self::MessageTemplate => "message_templates",
             Self::Schedule => "schedules",
             Self::Queue => "queues",
             Self::Agent => "agents",

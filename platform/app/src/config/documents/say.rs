@@ -1,3 +1,4 @@
+use super::MediaName;
 use super::described::document;
 use crate::config::yaml::{FieldPath, Parsed};
 use yunling_domain::Lang;
@@ -8,13 +9,16 @@ document! {
     /// One item of a message, as in a notification's `contents`.
     #[derive(PartialEq, Eq)]
     pub struct SayDoc {
-        /// `voice`, `time`, `money`, `number` or `digits`.
+        /// `voice`, `text`, `time`, `money`, `number` or `digits`.
         pub r#type: String,
         /// The value to speak, or for `voice` an audio file in the application's media library.
         /// `{name}` is replaced by that call variable.
         pub content: String,
         /// `zh` or `en`. Default: `zh`.
         pub lang: Option<Parsed<Lang>>,
+        /// For `text`: the audio file to play if it is not synthesised in time. Default: a beep.
+        #[serde(skip_serializing_if = "Option::is_none")]
+        pub fallback: Option<Parsed<MediaName>>,
     }
 }
 
@@ -23,34 +27,35 @@ pub(super) fn problems(at: &FieldPath, say: &[SayDoc]) -> Vec<(FieldPath, String
     if say.len() > MAX_CONTENTS {
         return vec![(at.clone(), format!("expected at most {MAX_CONTENTS}"))];
     }
+    if let Some(index) = say.iter().position(|it| it.fallback.is_some() && it.r#type != "text") {
+        return vec![(at.index(index).key("fallback"), "allowed only with type text".to_owned())];
+    }
     let contents = say.iter().map(|item| ContentTemplate {
         kind: item.r#type.clone(),
         content: item.content.clone(),
         lang: item.lang.as_ref().map_or(Lang::default(), |lang| lang.0),
+        fallback: None,
     });
+    let problem = first_problem(contents.collect());
+    problem.map(|(index, problem)| (at.index(index).key("content"), problem)).into_iter().collect()
+}
+
+/// The index of the first item that cannot be spoken, and why.
+pub(super) fn first_problem(contents: Vec<ContentTemplate>) -> Option<(usize, String)> {
     let contents = CampaignContents {
         keeps_columns: false,
-        contents: contents.collect(),
+        contents,
         times: 1,
         finish_key: None,
         repeat_key: None,
         finish_voice: None,
     };
-    let Err(error) = contents.places() else {
-        return Vec::new();
-    };
-    let (index, problem) = match error {
-        FillError::BadPlace { index } => {
-            (index, "expected a variable name between the braces, such as {name}".to_owned())
-        }
-        FillError::Missing { index, name } => (index, format!("the variable {name} is not set")),
-        FillError::Content { index, error } => (index, error.to_string()),
-    };
-    vec![(at.index(index).key("content"), problem)]
+    contents.places().err().map(FillError::cause)
 }
 
 /// The voice files that are named outright.
 pub(super) fn voices(say: &[SayDoc]) -> impl Iterator<Item = &str> {
     let voices = say.iter().filter(|item| item.r#type == "voice" && !item.content.contains('{'));
-    voices.map(|item| item.content.trim())
+    let fallbacks = say.iter().filter_map(|item| item.fallback.as_ref());
+    voices.map(|item| item.content.trim()).chain(fallbacks.map(|name| name.as_str()))
 }

@@ -29,9 +29,7 @@ impl Settings {
         for file in &mut settings.resources {
             *file = from_folder(folder, file);
         }
-        if let Some(packs) = &mut settings.speech.packs {
-            *packs = from_folder(folder, packs);
-        }
+        settings.speech.place(folder);
         let recordings = settings.recordings.folder.take();
         settings.recordings.folder = Some(match recordings {
             Some(given) => from_folder(folder, &given),
@@ -91,6 +89,9 @@ impl Settings {
         if let Some(problem) = self.telemetry.impossible() {
             let (key, problem) = problem;
             return Some((field("telemetry", key), problem));
+        }
+        if let Some((key, problem)) = self.speech.impossible() {
+            return Some((field("speech", key), problem));
         }
         if let Some((key, problem)) = self.recordings.impossible() {
             return Some((field("recordings", key), problem));

@@ -13,6 +13,7 @@ mod phones;
 mod recordings;
 mod request_log;
 mod sip_trace;
+mod speech;
 mod telemetry;
 
 pub use address::{Cidr, PortRange, SipListen, SipTransport};
@@ -25,6 +26,7 @@ pub use phones::{IceServer, Phones};
 pub use recordings::{ObjectStore, Recordings, StoreKind};
 pub use request_log::RequestLogRule;
 pub use sip_trace::{Keep, SipTraceRule};
+pub use speech::Speech;
 pub use telemetry::Telemetry;
 
 use super::yaml::{Parsed, Zone};
@@ -289,40 +291,6 @@ impl Default for Callbacks {
             max_in_flight: 256,
             max_in_flight_per_endpoint: 8,
             timeout_ms: 15_000,
-        }
-    }
-}
-
-/// `speech:`
-#[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields, default)]
-pub struct Speech {
-    /// A folder of studio recordings that take the place of the packs inside the program.
-    pub packs: Option<PathBuf>,
-    /// In digit strings, 1 is read 幺 (as numbers are told on the telephone) instead of 一.
-    pub yao_for_one: bool,
-    /// The pause between two contents, milliseconds.
-    pub gap_ms: u32,
-    /// The pause between two plays of a notice without keys, milliseconds.
-    pub replay_gap_ms: u32,
-    /// Silence between an answer and the first prompt, while the speech path opens, milliseconds.
-    pub lead_in_ms: u32,
-    /// Silence between the last prompt and our BYE, while the handset catches up, milliseconds.
-    pub lead_out_ms: u32,
-    /// How much decoded media of the tenants' libraries is kept in memory, mebibytes.
-    pub media_cache_mib: u32,
-}
-
-impl Default for Speech {
-    fn default() -> Self {
-        Self {
-            packs: None,
-            yao_for_one: false,
-            gap_ms: 150,
-            replay_gap_ms: 1_000,
-            lead_in_ms: 500,
-            lead_out_ms: 500,
-            media_cache_mib: 256,
         }
     }
 }

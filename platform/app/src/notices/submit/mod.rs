@@ -2,6 +2,7 @@
 //! accepted is a row, and the dispatcher is woken.
 
 pub(crate) mod accept;
+mod contents;
 mod request;
 mod single;
 pub(crate) mod validate;
@@ -67,7 +68,9 @@ pub async fn submit(
     request: &NoticeRequest,
     envelope: Envelope,
 ) -> Result<Accepted, AppError> {
-    let check = |application: &Application| validate::check_single(request, application);
+    let check = |account: &Account, application: &Application| {
+        validate::check_single(app, request, account, application)
+    };
     submit_single(app, Single::Notice, caller, &request.appid, check, envelope).await
 }
 
@@ -77,7 +80,7 @@ pub(crate) async fn submit_single(
     single: Single,
     caller: &Granted<SendNotices>,
     appid: &FieldText,
-    check: impl FnOnce(&Application) -> Result<Checked<Callee>, AppError>,
+    check: impl FnOnce(&Account, &Application) -> Result<Checked<Callee>, AppError>,
     envelope: Envelope,
 ) -> Result<Accepted, AppError> {
     let outcome = decide_and_store(app, single, caller, appid, check, envelope).await;
@@ -101,7 +104,7 @@ async fn decide_and_store(
     single: Single,
     caller: &Granted<SendNotices>,
     appid: &FieldText,
-    check: impl FnOnce(&Application) -> Result<Checked<Callee>, AppError>,
+    check: impl FnOnce(&Account, &Application) -> Result<Checked<Callee>, AppError>,
     envelope: Envelope,
 ) -> Result<Accepted, AppError> {
     if let Some(key) = &envelope.idempotency {
@@ -117,7 +120,7 @@ async fn decide_and_store(
     let account =
         directory.account(caller.account()).ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
     let application = application(account, appid)?;
-    let checked = check(application)?;
+    let checked = check(account, application)?;
 
     let now = app.clock().now();
     let callee =

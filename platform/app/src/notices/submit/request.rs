@@ -20,6 +20,8 @@ pub struct NoticeRequest {
     /// `contents`: a list of objects; absent where `null` or `""`. A text that holds such a list is
     /// taken too.
     pub contents: Option<Value>,
+    /// Additive `variables`: the values of `{name}` in the contents.
+    pub variables: Option<Value>,
     /// `userdata`
     pub userdata: FieldText,
     /// `times`
@@ -50,16 +52,17 @@ impl NoticeRequest {
     /// Reads the fields of a JSON object; unknown ones are passed over.
     pub fn from_fields(fields: &Map<String, Value>) -> Self {
         let field = |name: &str| FieldText::of(fields.get(name));
+        let given = |name: &str| {
+            fields.get(name).filter(|value| !value.is_null() && value.as_str() != Some("")).cloned()
+        };
         Self {
             appid: field("appid"),
             to: field("to"),
             extension: field("extension"),
             from: field("from"),
             from_pool: field("fromPool"),
-            contents: fields
-                .get("contents")
-                .filter(|value| !value.is_null() && value.as_str() != Some(""))
-                .cloned(),
+            contents: given("contents"),
+            variables: given("variables"),
             userdata: field("userdata"),
             times: field("times"),
             finishkey: field("finishkey"),

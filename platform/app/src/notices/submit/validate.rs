@@ -3,18 +3,14 @@
 //! single fields.
 
 use super::request::NoticeRequest;
-use crate::AppError;
 use crate::compliance::caller_id_pools;
-use crate::config::directory::Application;
+use crate::config::directory::{Account, Application};
 use crate::requests::fields::{
     FieldText, bad, media_is_there, missing, number, optional, parameter, required, url,
     voice_number,
 };
-use serde_json::Value;
-use yunling_domain::contents::{
-    Content, ContentError, KeyRule, MAX_CONTENTS, NoticeSpec, extension,
-};
-use yunling_domain::error_code::UNSPEAKABLE;
+use crate::{App, AppError};
+use yunling_domain::contents::{Content, KeyRule, NoticeSpec, extension};
 use yunling_domain::parameter::{times, userdata};
 use yunling_domain::{Lang, Number};
 
@@ -44,10 +40,12 @@ pub(crate) fn callee(text: &str) -> Result<Callee, AppError> {
 
 /// A notice to one number, which may have an extension.
 pub(super) fn check_single(
+    app: &App,
     request: &NoticeRequest,
+    account: &Account,
     application: &Application,
 ) -> Result<Checked<Callee>, AppError> {
-    let mut checked = check(request, application, callee)?;
+    let mut checked = check(app, request, account, application, callee)?;
     if let Some(text) = optional("extension", &request.extension)? {
         checked.spec.extension = Some(extension(text).map_err(parameter)?.to_owned());
     }
@@ -55,7 +53,9 @@ pub(super) fn check_single(
 }
 
 pub(crate) fn check<T>(
+    app: &App,
     request: &NoticeRequest,
+    account: &Account,
     application: &Application,
     callees: impl FnOnce(&str) -> Result<T, AppError>,
 ) -> Result<Checked<T>, AppError> {
@@ -65,7 +65,7 @@ pub(crate) fn check<T>(
     let from = optional("from", &request.from)?.map(|text| number("from", text)).transpose()?;
     let lang = optional("lang", &request.lang)?
         .map_or(Ok(Lang::default()), |text| self::lang("lang", text))?;
-    let contents = self::contents(contents, lang)?;
+    let contents = super::contents::read(app, account, contents, request.variables.as_ref(), lang)?;
     let userdata =
         optional("userdata", &request.userdata)?.map(userdata).transpose().map_err(parameter)?;
     let times = times(optional("times", &request.times)?).map_err(parameter)?;
@@ -100,49 +100,6 @@ fn key(field: &str, text: &FieldText) -> Result<Option<KeyRule>, AppError> {
         return Ok(None);
     };
     text.trim().parse().map(Some).map_err(|error| bad(field, error))
-}
-
-fn contents(value: &Value, default: Lang) -> Result<Vec<(Content, Lang)>, AppError> {
-    let expected = || {
-        bad(
-            "contents",
-            format!("expected a list of 1 to {MAX_CONTENTS} objects with type and content"),
-        )
-    };
-    let written;
-    let items = match value {
-        Value::Array(items) => items,
-        Value::String(text) => {
-            written = serde_json::from_str::<Vec<Value>>(text).map_err(|_| expected())?;
-            &written
-        }
-        _ => return Err(expected()),
-    };
-    if items.is_empty() || items.len() > MAX_CONTENTS {
-        return Err(expected());
-    }
-    items.iter().enumerate().map(|(index, item)| content(index, item, default)).collect()
-}
-
-fn content(index: usize, item: &Value, default: Lang) -> Result<(Content, Lang), AppError> {
-    let at = |name: &str| format!("contents[{index}].{name}");
-    let Value::Object(fields) = item else {
-        return Err(bad(format!("contents[{index}]"), "expected an object with type and content"));
-    };
-    let field = |name: &str| FieldText::of(fields.get(name));
-    let (kind, text, lang) = (field("type"), field("content"), field("lang"));
-    let kind = required(&at("type"), &kind)?;
-    let text = required(&at("content"), &text)?;
-    let lang =
-        optional(&at("lang"), &lang)?.map_or(Ok(default), |name| self::lang(at("lang"), name))?;
-    match Content::parse(kind, text, lang) {
-        Ok(content) => Ok((content, lang)),
-        Err(error @ ContentError::UnknownType(_)) => Err(bad(at("type"), error)),
-        Err(error @ ContentError::BadVoiceName) => Err(bad(at("content"), error)),
-        Err(error @ ContentError::Unspeakable(_)) => {
-            Err(AppError::field(UNSPEAKABLE, at("content"), error.to_string()))
-        }
-    }
 }
 
 fn media_are_there(spec: &NoticeSpec, application: &Application) -> Result<(), AppError> {

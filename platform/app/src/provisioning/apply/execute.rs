@@ -64,6 +64,7 @@ pub async fn plan(app: &App, files: &[DocumentFile], options: Options) -> Result
     let (version, rows) = current_rows(app).await?;
     let mark = |secret: &Plain| app.keyring().fingerprint(secret);
     let mut plan = compute(version, &rows, files, options, &mark);
+    plan.problems.extend(super::texts::of_changes(app, &plan.steps));
     encode_media(app, &mut plan).await?;
     Ok(plan)
 }

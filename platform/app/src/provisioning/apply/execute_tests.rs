@@ -209,6 +209,8 @@ async fn the_manuals_contact_centre_can_be_applied_as_it_stands() {
     let report = world.apply(&manual()).await.unwrap();
     for kind in [
         ResourceKind::CallerIdPool,
+        ResourceKind::Pronunciation,
+        ResourceKind::MessageTemplate,
         ResourceKind::InboundNumber,
         ResourceKind::Schedule,
         ResourceKind::Queue,

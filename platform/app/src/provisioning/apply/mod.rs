@@ -13,6 +13,7 @@ mod print;
 mod references;
 mod report;
 mod secret_rule;
+mod texts;
 
 pub use compute::Options;
 pub(crate) use consistency::{check_flow, warn_of_inconsistencies};
@@ -22,3 +23,4 @@ pub use merge::{FieldChange, FieldConflict, Merged, merge};
 pub(crate) use plan::Write;
 pub use plan::{Action, Plan, Problem, SecretChange, SecretEffect, Step};
 pub use report::{Minted, Report};
+pub(crate) use texts::check_texts;

@@ -29,6 +29,8 @@ pub(super) const fn secrets_of(kind: ResourceKind) -> &'static [(SecretName, Rul
         ResourceKind::Route
         | ResourceKind::CallerId
         | ResourceKind::CallerIdPool
+        | ResourceKind::Pronunciation
+        | ResourceKind::MessageTemplate
         | ResourceKind::Schedule
         | ResourceKind::Queue
         | ResourceKind::Flow

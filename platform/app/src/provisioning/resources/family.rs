@@ -80,6 +80,7 @@ pub(super) fn may_change(
         ("queue_max_len", Some(above.queue_max_len)),
         ("calls_per_callee_a_day", above.callee_caps.a_day),
         ("calls_per_callee_a_week", above.callee_caps.a_week),
+        ("speech_chars_per_min", Some(above.speech_chars_per_min)),
     ] {
         // One that is not given is that of the account above.
         let given = now.get("limits").and_then(|limits| limits.get(name)).and_then(Value::as_u64);

@@ -19,6 +19,8 @@ const fn operators_fields(kind: ResourceKind) -> &'static [&'static str] {
         | ResourceKind::User
         | ResourceKind::Application
         | ResourceKind::CallerIdPool
+        | ResourceKind::Pronunciation
+        | ResourceKind::MessageTemplate
         | ResourceKind::Schedule
         | ResourceKind::Queue
         | ResourceKind::Agent

@@ -12,10 +12,12 @@ use yunling_domain::campaign::{CampaignContents, ContentTemplate, Roster, read_r
 use yunling_domain::csv::do_not_call;
 
 fn roster(file: &ListFile) -> Roster {
-    let amount =
-        ContentTemplate {
-            kind: "money".to_owned(), content: "{金额}".to_owned(), lang: Lang::Zh
-        };
+    let amount = ContentTemplate {
+        kind: "money".to_owned(),
+        content: "{金额}".to_owned(),
+        lang: Lang::Zh,
+        fallback: None,
+    };
     let contents = CampaignContents {
         keeps_columns: false,
         contents: vec![amount],

@@ -8,6 +8,7 @@ fn contents() -> CampaignContents {
         kind: kind.to_owned(),
         content: content.to_owned(),
         lang: Lang::Zh,
+        fallback: None,
     };
     CampaignContents {
         keeps_columns: false,

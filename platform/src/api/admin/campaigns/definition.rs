@@ -101,7 +101,8 @@ pub(super) struct NewCampaign {
 /// One item of the message.
 #[derive(Debug, Object)]
 pub(super) struct CampaignContent {
-    /// `voice`, `time`, `money`, `number` or `digits`.
+    /// `voice`, `text`, `template`, `time`, `money`, `number` or `digits`. A `template` is saved as
+    /// the `text` that it has now.
     #[oai(rename = "type")]
     kind: String,
     content: String,

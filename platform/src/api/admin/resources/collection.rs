@@ -150,6 +150,12 @@ collections! {
     "/api/v1/caller-id-pools" "pool" Accounts CallerIdPool Numbers false
         "CallerIdPool" "CallerIdPools" "a caller ID pool" "caller ID pools"
         "A pool is a group of caller IDs with a selection rule. Campaigns can use a pool instead of a list.";
+    "/api/v1/message-templates" "template" Accounts MessageTemplate Media false
+        "MessageTemplate" "MessageTemplates" "a message template" "message templates"
+        "A message template is a saved text with variables. Notifications, batches and campaigns use it with the content type `template`.";
+    "/api/v1/pronunciations" "word" Accounts Pronunciation Media false
+        "Pronunciation" "Pronunciations" "a pronunciation" "pronunciations"
+        "A pronunciation replaces a word in every text before it is synthesised. Its key is the word, percent-encoded in paths.";
     "/api/v1/inbound-numbers" "inboundNumber" Accounts InboundNumber Numbers false
         "InboundNumber" "InboundNumbers" "an inbound number" "inbound numbers"
         "An inbound number receives calls for the account. The operator assigns and removes it. The account chooses where its calls go.";

@@ -1,0 +1,50 @@
+use super::described::document;
+use super::document::wrong;
+use super::{Document, Name, Reference, ResourceKind, say};
+use crate::config::yaml::{FieldPath, Parsed, Text};
+use yunling_domain::Lang;
+use yunling_domain::campaign::ContentTemplate;
+
+document! {
+    /// A saved text. Notifications, batches and campaigns use it with the content type `template`.
+    pub struct MessageTemplateDoc {
+        /// The name.
+        pub name: Parsed<Name>,
+        /// A display name.
+        pub title: Option<Parsed<Text<128>>>,
+        /// The text to speak, at most 500 characters. `{name}` is replaced by that variable.
+        pub text: String,
+        /// `zh` or `en`. Default: `zh`.
+        pub lang: Option<Parsed<Lang>>,
+    }
+}
+
+impl MessageTemplateDoc {
+    /// The content item that it stands for.
+    pub(crate) fn item(&self) -> ContentTemplate {
+        ContentTemplate {
+            kind: "text".to_owned(),
+            content: self.text.clone(),
+            lang: self.lang.as_ref().map_or(Lang::default(), |lang| lang.0),
+            fallback: None,
+        }
+    }
+}
+
+impl Document for MessageTemplateDoc {
+    const KIND: ResourceKind = ResourceKind::MessageTemplate;
+    const NAMED_BY: &'static str = "name";
+
+    fn name(&self) -> String {
+        self.name.to_string()
+    }
+
+    fn problems(&self) -> Vec<(FieldPath, String)> {
+        let problem = say::first_problem(vec![self.item()]);
+        problem.map(|(_, problem)| wrong("text", problem)).into_iter().collect()
+    }
+
+    fn references(&self) -> Vec<Reference> {
+        Vec::new()
+    }
+}

@@ -1,0 +1,113 @@
+//! Who may use the provider next: each account's characters per minute, and the node's slots.
+
+use crate::AppError;
+use crate::config::directory::Account;
+use parking_lot::Mutex;
+use std::collections::HashMap;
+use std::sync::Arc;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use yunling_domain::error_code::SPEECH_AT_LIMIT;
+use yunling_domain::{AccountId, Micros};
+
+const MINUTE_US: i64 = 60_000_000;
+
+/// Who waits for a text.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Urgency {
+    /// A caller in a flow or queue, or a user in the console.
+    Live,
+    /// A single notice.
+    Notice,
+    /// A batch or campaign.
+    Bulk,
+    /// Nobody: a fixed prompt of a flow or queue.
+    Ahead,
+}
+
+impl Urgency {
+    const fn is_background(self) -> bool {
+        matches!(self, Self::Bulk | Self::Ahead)
+    }
+}
+
+pub(super) struct Limits {
+    concurrency: usize,
+    slots: Arc<Semaphore>,
+    /// One fewer than `slots`, so that a campaign leaves a slot to callers and notices.
+    background: Arc<Semaphore>,
+    /// Lets only a few texts of an account queue for `slots`, so that accounts take turns.
+    turns: Mutex<HashMap<(AccountId, Urgency), Arc<Semaphore>>>,
+    /// When each account's characters so far are paid off (the generic cell rate algorithm).
+    paid_at: Mutex<HashMap<AccountId, i64>>,
+}
+
+impl Limits {
+    pub(super) fn new(concurrency: usize) -> Self {
+        Self {
+            concurrency,
+            slots: Arc::new(Semaphore::new(concurrency)),
+            background: Arc::new(Semaphore::new(concurrency.saturating_sub(1).max(1))),
+            turns: Mutex::default(),
+            paid_at: Mutex::default(),
+        }
+    }
+
+    /// Waits for a slot, which is held until the result is dropped.
+    pub(super) async fn slot(
+        &self,
+        account: &Account,
+        urgency: Urgency,
+    ) -> Vec<OwnedSemaphorePermit> {
+        let family = account.parent.as_ref().unwrap_or(&account.id).clone();
+        let new = || Arc::new(Semaphore::new(self.concurrency));
+        let turn = Arc::clone(self.turns.lock().entry((family, urgency)).or_insert_with(new));
+        let background = urgency.is_background().then(|| Arc::clone(&self.background));
+        let mut held = Vec::new();
+        for queue in [Some(turn), background, Some(Arc::clone(&self.slots))].into_iter().flatten() {
+            // The semaphores are never closed.
+            held.extend(queue.acquire_owned().await);
+        }
+        held
+    }
+
+    /// Counts characters against an account and its parent. Background work gets half the burst.
+    ///
+    /// # Errors
+    /// `SPEECH_AT_LIMIT` with the time to wait; nothing was counted.
+    pub(super) fn charge(
+        &self,
+        payers: &[&Account],
+        chars: i64,
+        urgency: Urgency,
+        now: Micros,
+    ) -> Result<(), AppError> {
+        let burst_us = if urgency.is_background() { MINUTE_US / 2 } else { MINUTE_US };
+        let mut paid_at = self.paid_at.lock();
+        for payer in payers {
+            let owed_us = paid_at.get(&payer.id).map_or(0, |at| at - now.0);
+            // A text longer than the burst passes once nothing is owed.
+            let wait_us = owed_us.min(owed_us + cost_us(payer, chars) - burst_us);
+            if wait_us > 0 {
+                let wait_s = u32::try_from(wait_us / 1_000_000 + 1).unwrap_or(u32::MAX);
+                return Err(AppError::new(SPEECH_AT_LIMIT).retry_after(wait_s));
+            }
+        }
+        for payer in payers {
+            let at = paid_at.entry(payer.id.clone()).or_default();
+            *at = now.0.max(*at) + cost_us(payer, chars);
+        }
+        Ok(())
+    }
+
+    /// Takes back the charge for a text that the provider failed on.
+    pub(super) fn refund(&self, payers: &[&Account], chars: i64) {
+        let mut paid_at = self.paid_at.lock();
+        for payer in payers {
+            paid_at.entry(payer.id.clone()).and_modify(|at| *at -= cost_us(payer, chars));
+        }
+    }
+}
+
+fn cost_us(payer: &Account, chars: i64) -> i64 {
+    chars * MINUTE_US / i64::from(payer.speech_chars_per_min)
+}

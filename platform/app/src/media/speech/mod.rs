@@ -1,0 +1,175 @@
+//! Text to speech: what is sent to the provider, and the audio that calls get back.
+
+mod ahead;
+mod limits;
+mod synthesis;
+#[cfg(test)]
+mod tests;
+
+pub use ahead::keep_prompts_ready;
+pub use limits::Urgency;
+pub use synthesis::{Synthesis, decode};
+
+use crate::auth::{Granted, WriteMedia};
+use crate::config::directory::{Account, Audio};
+use crate::{App, AppError};
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::Instant;
+use yunling_assets::preview_wav;
+use yunling_domain::campaign::{ContentTemplate, Variables};
+use yunling_domain::contents::Content;
+use yunling_domain::error_code::{
+    BAD_PARAMETER, NOT_FOUND, SPEECH_AT_LIMIT, SPEECH_NOT_SET_UP, SPEECH_UNAVAILABLE, UNSPEAKABLE,
+};
+use yunling_domain::{Lang, speech};
+
+/// The first and the longest pause between two tries of a failing provider.
+const FIRST_PAUSE: Duration = Duration::from_millis(500);
+const LONGEST_PAUSE: Duration = Duration::from_secs(15);
+
+/// The audio of a message's texts. A call holds it, so the cache cannot take it away.
+#[derive(Debug, Default)]
+pub struct Speech(HashMap<(String, Lang), Audio>);
+
+impl Speech {
+    pub(super) fn get(&self, text: &str, lang: Lang) -> Option<Audio> {
+        self.0.get(&(text.to_owned(), lang)).cloned()
+    }
+
+    /// Whether it has every text of these contents.
+    pub fn covers(&self, contents: &[(Content, Lang)]) -> bool {
+        texts(contents).all(|(text, lang)| self.get(text, lang).is_some())
+    }
+}
+
+fn texts(contents: &[(Content, Lang)]) -> impl Iterator<Item = (&str, Lang)> {
+    let texts = contents.iter().filter(|(content, _)| matches!(content, Content::Text { .. }));
+    texts.map(|(content, lang)| (content.text(), *lang))
+}
+
+/// A text as the provider receives it: with the account's pronunciations, and numbers in words.
+pub(crate) fn script(app: &App, account: &Account, text: &str, lang: Lang) -> String {
+    speech::expand(&account.pronunciations.apply(text), lang, &app.settings().speech.grammar())
+}
+
+/// # Errors
+/// `SPEECH_NOT_SET_UP` for `field`, with the remedy.
+pub(crate) fn require_provider(app: &App, field: &str) -> Result<(), AppError> {
+    if app.settings().speech.has_provider() {
+        return Ok(());
+    }
+    let detail = "text to speech is not configured: ask the platform operator to set speech.url or speech.command, or use an audio file";
+    Err(AppError::field(SPEECH_NOT_SET_UP, field, detail))
+}
+
+/// Checks that item `index` of a request can be spoken here, and replaces a `template` by its text.
+///
+/// # Errors
+/// `SPEECH_NOT_SET_UP`; `BAD_PARAMETER` for an unknown template.
+pub(crate) fn resolve(
+    app: &App,
+    account: &Account,
+    index: usize,
+    item: ContentTemplate,
+) -> Result<ContentTemplate, AppError> {
+    if matches!(item.kind.as_str(), "text" | "template") {
+        require_provider(app, &format!("contents[{index}].type"))?;
+    }
+    if item.kind != "template" {
+        return Ok(item);
+    }
+    account.message_templates.get(item.content.trim()).cloned().ok_or_else(|| {
+        let field = format!("contents[{index}].content");
+        AppError::field(BAD_PARAMETER, field, "message template not found")
+    })
+}
+
+/// Synthesises the texts of a call that is not dialled yet. It waits for the account's limit, and
+/// retries a failing provider for `speech.retry_s`.
+///
+/// # Errors
+/// `SPEECH_UNAVAILABLE`, `TEXT_REJECTED`, `SPEECH_NOT_SET_UP`.
+pub async fn before_dialling(
+    app: &App,
+    account: &Arc<Account>,
+    contents: &[(Content, Lang)],
+    urgency: Urgency,
+) -> Result<Speech, AppError> {
+    let patience = Duration::from_secs(app.settings().speech.retry_s.into());
+    let (mut pause, mut failing_since) = (FIRST_PAUSE, None);
+    let mut speech = Speech::default();
+    for (text, lang) in texts(contents) {
+        let audio = loop {
+            let error = match synthesis::audio(app, account, text, lang, urgency).await {
+                Ok(audio) => break audio,
+                Err(error) => error,
+            };
+            if error.code == SPEECH_AT_LIMIT {
+                let wait_s = error.retry_after_s.unwrap_or(1);
+                tokio::time::sleep(Duration::from_secs(wait_s.into())).await;
+                continue;
+            }
+            let failed_for = failing_since.get_or_insert_with(Instant::now).elapsed();
+            if error.code != SPEECH_UNAVAILABLE || failed_for + pause > patience {
+                return Err(error);
+            }
+            tokio::time::sleep(pause).await;
+            pause = (pause * 2).min(LONGEST_PAUSE);
+        };
+        speech.0.insert((text.to_owned(), lang), audio);
+    }
+    Ok(speech)
+}
+
+/// Synthesises a text for a caller who is waiting.
+pub(super) async fn by_deadline(
+    app: &App,
+    account: &Arc<Account>,
+    (text, lang): (&str, Lang),
+    deadline: Instant,
+) -> Result<Audio, AppError> {
+    let audio = synthesis::audio(app, account, text, lang, Urgency::Live);
+    let audio = tokio::time::timeout_at(deadline, audio).await;
+    audio.unwrap_or_else(|_| Err(AppError::new(SPEECH_UNAVAILABLE)))
+}
+
+/// Synthesises the texts of a preview, without retries.
+///
+/// # Errors
+/// Those of [`before_dialling`], and `SPEECH_AT_LIMIT`.
+pub(crate) async fn at_once(
+    app: &App,
+    account: &Arc<Account>,
+    contents: &[(Content, Lang)],
+) -> Result<Speech, AppError> {
+    // One timeout for its turn, and one for the provider.
+    let patience = 2 * Duration::from_secs(app.settings().speech.timeout_s.into());
+    let (deadline, mut speech) = (Instant::now() + patience, Speech::default());
+    for (text, lang) in texts(contents) {
+        let audio = by_deadline(app, account, (text, lang), deadline).await?;
+        speech.0.insert((text.to_owned(), lang), audio);
+    }
+    Ok(speech)
+}
+
+/// A WAV file of a text as callees hear it.
+///
+/// # Errors
+/// `UNSPEAKABLE` for a text that is empty, too long or lacks a variable; `SPEECH_AT_LIMIT` and
+/// those of [`before_dialling`].
+pub async fn preview(
+    app: &App,
+    caller: &Granted<WriteMedia>,
+    (text, lang): (String, Lang),
+    variables: &Variables,
+) -> Result<Vec<u8>, AppError> {
+    require_provider(app, "text")?;
+    let item = ContentTemplate { kind: "text".to_owned(), content: text, lang, fallback: None };
+    let item = item.fill(0, variables);
+    let item = [item.map_err(|error| AppError::field(UNSPEAKABLE, "text", error.cause().1))?];
+    let account = app.directory().account(caller.account()).cloned();
+    let speech = at_once(app, &account.ok_or_else(|| AppError::new(NOT_FOUND))?, &item).await?;
+    Ok(speech.0.values().flat_map(|audio| preview_wav(&audio.alaw)).collect())
+}

@@ -1,0 +1,195 @@
+//! Gets one text from the cache or the provider. Calls that need the same text share one request.
+
+use super::limits::{Limits, Urgency};
+use crate::config::directory::{Account, Audio, MediaCache};
+use crate::config::settings;
+use crate::ports::{SynthesisError, Synthesiser};
+use crate::{App, AppError, background};
+use parking_lot::Mutex;
+use std::collections::HashMap;
+use std::sync::{Arc, OnceLock};
+use std::time::Instant;
+use tokio::sync::watch;
+use yunling_assets::{ImportOptions, Level, Warning};
+use yunling_domain::Lang;
+use yunling_domain::error_code::{SPEECH_NOT_SET_UP, SPEECH_UNAVAILABLE, TEXT_REJECTED};
+
+/// The longest audio of one text, seconds.
+const LONGEST_S: u64 = 300;
+/// The longest text after substitutions, in characters.
+const LONGEST_SCRIPT_CHARS: usize = 4_000;
+
+type Outcome = Option<Result<Audio, AppError>>;
+
+/// This node's provider, caches and limits.
+pub struct Synthesis {
+    provider: OnceLock<Arc<dyn Synthesiser>>,
+    /// Fixed prompts have their own cache, so that a campaign cannot evict them.
+    prompts: MediaCache,
+    recent: MediaCache,
+    /// Bounded by those who wait: a text that nobody waits for leaves the queue.
+    pending: Mutex<HashMap<Arc<str>, watch::Sender<Outcome>>>,
+    limits: Limits,
+}
+
+impl Synthesis {
+    pub(crate) fn new(settings: &settings::Speech) -> Self {
+        Self {
+            provider: OnceLock::new(),
+            prompts: MediaCache::new(settings.cache_mib / 2),
+            recent: MediaCache::new(settings.cache_mib / 2),
+            pending: Mutex::default(),
+            limits: Limits::new(settings.concurrency as usize),
+        }
+    }
+
+    /// Connects the provider. Later calls are ignored.
+    pub fn connect(&self, provider: Arc<dyn Synthesiser>) {
+        let _ = self.provider.set(provider);
+    }
+
+    fn cached(&self, key: &str) -> Option<Audio> {
+        self.prompts.get(key).or_else(|| self.recent.get(key))
+    }
+}
+
+/// One request to the provider.
+struct Job {
+    app: App,
+    account: Arc<Account>,
+    key: Arc<str>,
+    script: String,
+    lang: Lang,
+    urgency: Urgency,
+}
+
+/// Accounts share no audio, so that none can tell what another has said.
+pub(super) fn cache_key(account: &Account, script: &str, lang: Lang) -> Arc<str> {
+    let digest = aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, script.as_bytes());
+    format!("{}/{lang}/{}", account.id, hex::encode(digest)).into()
+}
+
+pub(super) async fn audio(
+    app: &App,
+    account: &Arc<Account>,
+    text: &str,
+    lang: Lang,
+    urgency: Urgency,
+) -> Result<Audio, AppError> {
+    let script = super::script(app, account, text, lang);
+    if script.chars().count() > LONGEST_SCRIPT_CHARS {
+        return Err(AppError::new(TEXT_REJECTED));
+    }
+    let (synthesis, key) = (app.synthesis(), cache_key(account, &script, lang));
+    let audio = loop {
+        let (mut outcome, new) = {
+            // A job fills the cache before it leaves `pending`, so one of the two has the text.
+            let mut pending = synthesis.pending.lock();
+            if let Some(audio) = synthesis.cached(&key) {
+                metrics::counter!("yunling_speech_cache_hits_total").increment(1);
+                break audio;
+            }
+            if let Some(running) = pending.get(&key) {
+                (running.subscribe(), None)
+            } else {
+                let (sender, outcome) = watch::channel(None);
+                pending.insert(Arc::clone(&key), sender.clone());
+                (outcome, Some(sender))
+            }
+        };
+        if let Some(sender) = new {
+            let (app, account, key) = (app.clone(), Arc::clone(account), Arc::clone(&key));
+            let job = Job { app, account, key, script: script.clone(), lang, urgency };
+            tokio::spawn(job.run(sender));
+        }
+        // Without an outcome, the job was abandoned just before this call joined it.
+        let outcome = outcome.wait_for(Option::is_some).await.ok().and_then(|it| it.clone());
+        if let Some(outcome) = outcome {
+            break outcome?;
+        }
+    };
+    if urgency == Urgency::Ahead {
+        synthesis.prompts.put(&key, audio.clone());
+    }
+    Ok(audio)
+}
+
+impl Job {
+    /// Once begun, it runs to its end: the next caller then finds the text in the cache.
+    async fn run(self, outcome: watch::Sender<Outcome>) {
+        let synthesis = self.app.synthesis();
+        let _slot = tokio::select! {
+            biased;
+            slot = synthesis.limits.slot(&self.account, self.urgency) => slot,
+            () = outcome.closed() => return,
+        };
+        let result = self.synthesise().await;
+        if let Ok(audio) = &result {
+            synthesis.recent.put(&self.key, audio.clone());
+        }
+        drop(self);
+        outcome.send_replace(Some(result));
+    }
+
+    async fn synthesise(&self) -> Result<Audio, AppError> {
+        let (synthesis, directory) = (self.app.synthesis(), self.app.directory());
+        let provider = synthesis.provider.get().ok_or_else(|| AppError::new(SPEECH_NOT_SET_UP))?;
+        let above = directory.above(&self.account.id).map(|above| &**above);
+        let payers: Vec<&Account> = std::iter::once(&*self.account).chain(above).collect();
+        let chars = self.script.chars().count();
+        let count = |outcome: &'static str| {
+            metrics::counter!("yunling_speech_requests_total", "outcome" => outcome).increment(1);
+        };
+        let charged =
+            synthesis.limits.charge(&payers, chars as i64, self.urgency, self.app.clock().now());
+        charged.inspect_err(|_| count("limited"))?;
+        let began = Instant::now();
+        let result = match provider.synthesise(&self.script, self.lang).await {
+            Ok(file) => decode(file).await,
+            Err(error) => Err(error),
+        };
+        metrics::histogram!("yunling_speech_request_duration_seconds").record(began.elapsed());
+        let error = match result {
+            Ok(audio) => {
+                count("ok");
+                metrics::counter!("yunling_speech_characters_total").increment(chars as u64);
+                return Ok(audio);
+            }
+            Err(error) => error,
+        };
+        tracing::warn!(%error, account = %self.account.id, "text to speech failed");
+        Err(AppError::new(match error {
+            SynthesisError::Rejected(_) => {
+                count("rejected");
+                TEXT_REJECTED
+            }
+            SynthesisError::Unavailable(_) => {
+                count("failed");
+                synthesis.limits.refund(&payers, chars as i64);
+                SPEECH_UNAVAILABLE
+            }
+        }))
+    }
+}
+
+impl Drop for Job {
+    fn drop(&mut self) {
+        self.app.synthesis().pending.lock().remove(&self.key);
+    }
+}
+
+/// Converts a provider's file to telephone audio, as loud as the prompts.
+///
+/// # Errors
+/// The file is not audio, or is silent.
+pub async fn decode(file: Vec<u8>) -> Result<Audio, SynthesisError> {
+    let options = ImportOptions { longest_s: LONGEST_S, level: Level::Normalised };
+    let imported = background::run(move || yunling_assets::import(&file, options)).await;
+    let imported = imported
+        .map_err(|error| SynthesisError::Unavailable(error.to_string()))?
+        .map_err(|error| SynthesisError::Unavailable(error.to_string()))?;
+    if imported.warnings.contains(&Warning::Silent) {
+        return Err(SynthesisError::Rejected(Warning::Silent.to_string()));
+    }
+    Ok(Audio { alaw: imported.alaw, ulaw: imported.ulaw })
+}

@@ -1,0 +1,92 @@
+#![expect(clippy::unwrap_used, reason = "tests")]
+
+use super::*;
+use crate::fakes::{ACCOUNT, World, tone_wav};
+use crate::ports::{SynthesisError, Synthesiser, Synthesising};
+use parking_lot::Mutex;
+use yunling_domain::AccountId;
+use yunling_domain::error_code::TEXT_REJECTED;
+
+/// Never answers "hang", rejects "reject", and fails the first time on "flaky".
+#[derive(Default)]
+struct Provider(Mutex<Vec<String>>);
+
+impl Synthesiser for Provider {
+    fn synthesise<'a>(&'a self, text: &'a str, _: Lang) -> Synthesising<'a> {
+        let is_first = !self.0.lock().iter().any(|asked| asked == text);
+        self.0.lock().push(text.to_owned());
+        Box::pin(async move {
+            match text {
+                _ if text.starts_with("hang") => std::future::pending().await,
+                "reject" => Err(SynthesisError::Rejected(String::new())),
+                "flaky" if is_first => Err(SynthesisError::Unavailable(String::new())),
+                _ => Ok(tone_wav()),
+            }
+        })
+    }
+}
+
+async fn open() -> (World, Arc<Account>, Arc<Provider>) {
+    let (world, provider) = (World::open().await, Arc::<Provider>::default());
+    world.app.synthesis().connect(Arc::<Provider>::clone(&provider));
+    let account = world.app.directory().account(&AccountId::new(ACCOUNT)).cloned().unwrap();
+    (world, account, provider)
+}
+
+fn text(text: &str) -> [(Content, Lang); 1] {
+    [(Content::Text { text: text.to_owned(), fallback: None }, Lang::Zh)]
+}
+
+#[tokio::test]
+async fn a_text_is_expanded_and_synthesised_once() {
+    let (world, account, provider) = open().await;
+    let contents = text("尾号8001");
+    let ask = || before_dialling(&world.app, &account, &contents, Urgency::Bulk);
+    let (first, second) = tokio::join!(ask(), ask());
+    assert!([first, second, ask().await].into_iter().all(|it| it.unwrap().covers(&contents)));
+    assert_eq!(*provider.0.lock(), ["尾号八零零一"]);
+}
+
+#[tokio::test]
+async fn only_a_failure_is_retried() {
+    let (world, account, provider) = open().await;
+    let (flaky, rejected) = (text("flaky"), text("reject"));
+    before_dialling(&world.app, &account, &flaky, Urgency::Notice).await.unwrap();
+    let error = before_dialling(&world.app, &account, &rejected, Urgency::Notice).await;
+    assert_eq!(error.unwrap_err().code, TEXT_REJECTED);
+    assert_eq!(*provider.0.lock(), ["flaky", "flaky", "reject"]);
+}
+
+#[tokio::test]
+async fn a_stuck_campaign_leaves_a_slot_to_callers() {
+    let (world, account, provider) = open().await;
+    for name in ["hang a", "hang b", "hang c"] {
+        let (app, account) = (world.app.clone(), Arc::clone(&account));
+        tokio::spawn(
+            async move { before_dialling(&app, &account, &text(name), Urgency::Bulk).await },
+        );
+    }
+    while provider.0.lock().is_empty() {
+        tokio::task::yield_now().await;
+    }
+    at_once(&world.app, &account, &text("caller")).await.unwrap();
+    assert_eq!(*provider.0.lock(), ["hang a", "caller"]);
+}
+
+#[tokio::test]
+async fn characters_are_limited_per_minute() {
+    let (world, account, _) = open().await;
+    let (limits, now) = (limits::Limits::new(1), world.app.clock().now());
+    let charge = |chars, urgency, after_s: i64| {
+        let charged = limits.charge(&[&*account], chars, urgency, now.plus_ms(after_s * 1_000));
+        charged.map_err(|error| error.retry_after_s.unwrap())
+    };
+    assert_eq!(charge(10_000, Urgency::Bulk, 0), Ok(()));
+    assert_eq!(charge(1_000, Urgency::Bulk, 0), Err(4), "a campaign gets half the burst");
+    assert_eq!(charge(10_000, Urgency::Live, 0), Ok(()));
+    assert_eq!(charge(1_000, Urgency::Live, 0), Err(4));
+    assert_eq!(charge(1_000, Urgency::Live, 3), Ok(()));
+    limits.refund(&[&*account], 1_000);
+    assert_eq!(charge(1_000, Urgency::Live, 3), Ok(()));
+    assert_eq!(charge(50_000, Urgency::Bulk, 63), Ok(()), "a long text passes when none is owed");
+}

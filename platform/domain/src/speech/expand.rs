@@ -1,0 +1,312 @@
+//! Writes the numbers of free text as words, so that every engine reads them as our grammar does.
+//! What the grammar cannot read is left to the engine.
+
+use super::value::{Clock, Time};
+use super::{Kind, Lang, Settings, en, say, written, zh};
+use crate::numbers::fold;
+
+/// A number before one of these is a quantity.
+const UNITS: &str = "元块角分万亿个件次位名人张笔台份条只天周月年岁秒点米克斤吨度折倍期层楼%";
+/// 2 is 两 before these.
+const COUNTED: &str = "块万亿千百个件次位名人张笔台份条只天周年岁秒点米克斤吨倍小公";
+/// A number after one of these words is a code.
+const CODE_WORDS: [&str; 24] = [
+    "号",
+    "码",
+    "电话",
+    "手机",
+    "热线",
+    "分机",
+    "致电",
+    "拨打",
+    "订单",
+    "房间",
+    "四位",
+    "code",
+    "number",
+    "ending",
+    "ending in",
+    "extension",
+    "pin",
+    "call",
+    "dial",
+    "order",
+    "room",
+    "flight",
+    "id",
+    "#",
+];
+/// A whole number of this many digits, without a unit, is a code or a phone number.
+const CODE_DIGITS: usize = 7;
+
+/// The text with its amounts, dates, times, codes and other numbers in words.
+pub fn expand(text: &str, lang: Lang, settings: &Settings) -> String {
+    let text = narrow(text);
+    let mut reader = Reader { said: String::new(), lang, settings };
+    let mut rest = text.as_str();
+    while let Some(start) = rest.find(|c: char| c.is_ascii_digit()) {
+        reader.said.push_str(&rest[..start]);
+        rest = &rest[start..];
+        let (words, length) = reader.read(rest).unwrap_or_else(|| {
+            let length = span(rest, |c| c.is_ascii_alphanumeric() || ".,:".contains(c));
+            (rest[..length].to_owned(), length)
+        });
+        rest = &rest[length..];
+        reader.push(&words, rest);
+        if let Some(next) = rest.strip_prefix(['-', '~']).filter(|next| digits(next) > 0) {
+            reader.push(reader.word("到", "to"), next);
+            rest = next;
+        }
+    }
+    reader.said + rest
+}
+
+/// Folds full-width digits and signs. Other Chinese punctuation stays, because it sets the pauses.
+fn narrow(text: &str) -> String {
+    let chars: Vec<char> = text.chars().collect();
+    let is_digit = |at: usize| chars.get(at).is_some_and(|c| fold(*c).is_ascii_digit());
+    let narrowed = chars.iter().enumerate().map(|(at, &c)| match fold(c) {
+        '￥' => '¥',
+        narrow if narrow.is_ascii_alphanumeric() || narrow == '%' => narrow,
+        narrow @ (':' | '.' | '-' | '~') if at > 0 && is_digit(at - 1) && is_digit(at + 1) => {
+            narrow
+        }
+        _ => c,
+    });
+    narrowed.collect()
+}
+
+/// The length in bytes of the prefix whose characters all fit.
+fn span(text: &str, fits: impl Fn(char) -> bool) -> usize {
+    text.find(|c| !fits(c)).unwrap_or(text.len())
+}
+
+fn digits(text: &str) -> usize {
+    span(text, |c| c.is_ascii_digit())
+}
+
+/// The leading groups of digits that single separators join, and their length.
+fn groups(text: &str, separator: char) -> (Vec<&str>, usize) {
+    let mut end = digits(text);
+    while let Some(length @ 1..) = text[end..].strip_prefix(separator).map(digits) {
+        end += 1 + length;
+    }
+    (text[..end].split(separator).collect(), end)
+}
+
+fn has_unit(after: &str) -> bool {
+    let after = after.trim_start();
+    after.starts_with(|c| UNITS.contains(c)) || after.starts_with("yuan")
+}
+
+/// The words for the start of a text, and how many bytes they stand for.
+type Reading = Option<(String, usize)>;
+
+struct Reader<'a> {
+    said: String,
+    lang: Lang,
+    settings: &'a Settings,
+}
+
+impl Reader<'_> {
+    fn word(&self, zh: &'static str, en: &'static str) -> &'static str {
+        if self.lang == Lang::Zh { zh } else { en }
+    }
+
+    fn push(&mut self, words: &str, after: &str) {
+        let is_word = |c: char| c.is_ascii_alphanumeric();
+        if self.said.ends_with(is_word) && words.starts_with(is_word) {
+            self.said.push(' ');
+        }
+        self.said.push_str(words);
+        if words.ends_with(is_word) && after.starts_with(is_word) {
+            self.said.push(' ');
+        }
+    }
+
+    /// Takes a sign back from the end of what was said.
+    fn take_back(&mut self, signs: &[&str]) -> bool {
+        let kept = signs.iter().find_map(|sign| self.said.trim_end().strip_suffix(sign));
+        kept.map(str::len).map(|length| self.said.truncate(length)).is_some()
+    }
+
+    fn say(&self, kind: Kind, value: &str) -> Option<String> {
+        say(kind, value, self.lang, self.settings).ok().map(|tokens| written(&tokens, self.lang))
+    }
+
+    /// `text` starts with a digit.
+    fn read(&mut self, text: &str) -> Reading {
+        let after = &text[digits(text)..];
+        let is_ordinal = ["st", "nd", "rd", "th"].iter().any(|suffix| after.starts_with(suffix));
+        if is_ordinal || self.said.ends_with(['$', '€', '£']) {
+            return None;
+        }
+        let reading = self.date(text).or_else(|| self.clock(text)).or_else(|| self.code(text));
+        reading.or_else(|| self.quantity(text))
+    }
+
+    fn date(&self, text: &str) -> Reading {
+        ['-', '/', '.'].into_iter().find_map(|separator| {
+            let (parts, length) = groups(text, separator);
+            let [year, month, day, ..] = parts[..] else { return None };
+            let length = length.min(year.len() + month.len() + day.len() + 2);
+            Some((self.say(Kind::Time, &format!("{year}-{month:0>2}-{day:0>2}"))?, length))
+        })
+    }
+
+    fn clock(&self, text: &str) -> Reading {
+        let (parts, mut length) = groups(text, ':');
+        let (hour, minute, second) = match parts[..] {
+            [hour, minute] => (hour, minute, "00"),
+            [hour, minute, second] => (hour, minute, second),
+            _ => return None,
+        };
+        let sixty = |part: &str| part.parse().ok().filter(|value| part.len() == 2 && *value < 60);
+        let mut hour = hour.parse::<u32>().ok().filter(|hour| *hour < 24)?;
+        let after = text[length..].trim_start();
+        for (half, from) in [("a.m.", 0), ("p.m.", 12), ("am", 0), ("pm", 12)] {
+            let is_half = after.get(..half.len()).is_some_and(|it| it.eq_ignore_ascii_case(half));
+            if is_half && !after[half.len()..].starts_with(|c: char| c.is_ascii_alphabetic()) {
+                (hour, length) = (hour % 12 + from, text.len() - after.len() + half.len());
+            }
+        }
+        let clock = Clock { hour, minute: sixty(minute)?, second: sixty(second)? };
+        let time = Time { day: None, clock: Some(clock) };
+        let tokens = if self.lang == Lang::Zh { zh::time(&time) } else { en::time(&time) };
+        Some((written(&tokens, self.lang), length))
+    }
+
+    /// Digits that are read one by one: codes, phone numbers, rooms and years.
+    fn code(&self, text: &str) -> Reading {
+        let (parts, length) = groups(text, '-');
+        let (first, after) = (parts[0], &text[length..]);
+        if after.starts_with('年') && parts.iter().all(|part| part.len() == 4) {
+            let year = say(Kind::Digits, first, self.lang, &Settings::default()).ok()?;
+            return Some((written(&year, self.lang), first.len()));
+        }
+        let goes_on = groups(&text[length - 1..], '.').0.len() > 1 || grouped(text) > length;
+        let before = self.said.trim_end_matches([' ', ':', '：', '是', '为']).to_lowercase();
+        let before = before.strip_suffix(" is").unwrap_or(&before);
+        let is_money = ["¥", "rmb", "cny"].iter().any(|sign| before.ends_with(sign));
+        let is_latin = |c: char| c.is_ascii_alphabetic();
+        let is_named = CODE_WORDS.iter().any(|word| {
+            let rest = before.strip_suffix(word);
+            rest.is_some_and(|rest| !(word.is_ascii() && rest.ends_with(is_latin)))
+        });
+        let word = &after[..span(after, |c| c.is_ascii_alphanumeric())];
+        let is_day = first.len() == 2 && after.starts_with(['日', '号', '时']);
+        let is_code = self.said.ends_with(is_latin)
+            || word.contains(|c: char| c.is_ascii_digit())
+            || (first.len() > 1 && first.starts_with('0') && !is_day)
+            || (length >= 3 && (is_named || after.starts_with(['室', '房'])))
+            || parts.len() > 2
+            || parts.iter().any(|part| part.len() >= CODE_DIGITS);
+        if !is_code || goes_on || is_money || has_unit(after) {
+            return None;
+        }
+        let parts = parts.iter().map(|part| self.say(Kind::Digits, part));
+        Some((parts.collect::<Option<Vec<_>>>()?.join(self.word("，", ", ")), length))
+    }
+
+    /// An amount, a percentage or a cardinal number.
+    fn quantity(&mut self, text: &str) -> Reading {
+        let whole = grouped(text);
+        let decimals = text[whole..].strip_prefix('.').map_or(0, digits);
+        let mut length = whole + decimals + usize::from(decimals > 0);
+        let (mut value, after) = (text[..length].replace(',', ""), &text[length..]);
+        self.say(Kind::Number, &value)?;
+        let has_sign = self.take_back(&["¥", "RMB", "CNY"]);
+        let unit = ["元", "yuan"].iter().find_map(|unit| after.trim_start().strip_prefix(unit));
+        // In A-101 the dash is no minus sign.
+        let dash = self.said.strip_suffix('-');
+        let is_free = dash.is_some_and(|rest| !rest.ends_with(|c: char| c.is_ascii_alphanumeric()));
+        let is_signed = has_sign || unit.is_some() || after.starts_with(['%', '度', '℃']);
+        if is_free && is_signed && self.take_back(&["-"]) {
+            value.insert(0, '-');
+        }
+        let number = self.say(Kind::Number, &value)?;
+        let is_two = value == "2" && self.lang == Lang::Zh && !self.said.ends_with('第');
+        let counts = after.starts_with(|c| COUNTED.contains(c)) || after.starts_with("分钟");
+        let number = if is_two && counts { "两".to_owned() } else { number };
+        if let Some(scale) = after.chars().next().filter(|c| has_sign && "万亿".contains(*c)) {
+            let yuan = if after[scale.len_utf8()..].starts_with('元') { "" } else { "元" };
+            return Some((format!("{number}{scale}{yuan}"), length + scale.len_utf8()));
+        }
+        if has_sign || unit.is_some() {
+            length = unit.map_or(length, |rest| text.len() - rest.len());
+            let plain = || format!("{number}{}", self.word("元", " yuan"));
+            return Some((self.say(Kind::Money, &value).unwrap_or_else(plain), length));
+        }
+        Some(match (after.starts_with('%'), self.lang) {
+            (true, Lang::Zh) => (format!("百分之{number}"), length + 1),
+            (true, Lang::En) => (format!("{number} percent"), length + 1),
+            (false, _) => (number, length),
+        })
+    }
+}
+
+/// The length of the leading whole number, with its thousands separators.
+fn grouped(text: &str) -> usize {
+    let (parts, length) = groups(text, ',');
+    let is_grouped = parts[0].len() <= 3 && parts[1..].iter().all(|part| part.len() == 3);
+    if is_grouped { length } else { parts[0].len() }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use super::*;
+
+    fn check(lang: Lang, cases: &[(&str, &str)]) {
+        let wrong = cases.iter().filter_map(|(text, expected)| {
+            let found = expand(text, lang, &Settings::default());
+            (found != *expected).then(|| format!("{text}: {found}"))
+        });
+        assert_eq!(wrong.collect::<Vec<_>>(), [""; 0]);
+    }
+
+    #[test]
+    fn chinese_numbers_are_read_by_their_context() {
+        let cases = [
+            ("尾号8001的账单为128.50元。", "尾号八零零一的账单为一百二十八元五角。"),
+            ("￥1,234.05，余额-2元", "一千二百三十四元零五分，余额负两元"),
+            ("¥3.5万，0.125元，12000000元", "三点五万元，零点一二五元，一千二百万元"),
+            ("2026-01-05 9：30前", "二零二六年一月五日 九点三十分前"),
+            ("2026年02月05日2点", "二零二六年二月五日两点"),
+            ("9:00-18:00", "九点整到十八点整"),
+            (
+                "致电010-80001001或13800138000",
+                "致电零一零，八零零零一零零一或一三八零零一三八零零零",
+            ),
+            ("验证码是：１２３４", "验证码是：一二三四"),
+            ("订单120件，第2件，共2件", "订单一百二十件，第二件，共两件"),
+            ("人民路88号3-502室", "人民路八十八号三，五零二室"),
+            ("航班CA1234，3-5天，涨3.5%", "航班CA一二三四，三到五天，涨百分之三点五"),
+        ];
+        check(Lang::Zh, &cases);
+        let yao = Settings { yao_for_one: true };
+        assert_eq!(expand("2021年尾号101", Lang::Zh, &yao), "二零二一年尾号幺零幺");
+    }
+
+    #[test]
+    fn english_numbers_are_read_by_their_context() {
+        let cases = [
+            ("Your code is 8001.", "Your code is eight zero zero one."),
+            ("You paid 120 for 2.", "You paid one hundred and twenty for two."),
+            ("Pay ¥2.14 by 2:30 PM", "Pay two yuan and fourteen fen by two thirty p.m."),
+            ("On 2013/7/30, 5%", "On July thirtieth twenty thirteen, five percent"),
+            ("Flight CA12", "Flight CA one two"),
+            ("$12.50 on the 3rd", "$12.50 on the 3rd"),
+        ];
+        check(Lang::En, &cases);
+    }
+
+    proptest! {
+        #[test]
+        fn chinese_text_keeps_no_digit(text in "[0-9０-９.,:：/~¥%元万年号室Aa -]{0,16}") {
+            let said = expand(&text, Lang::Zh, &Settings::default());
+            prop_assert!(!said.contains(|c: char| c.is_ascii_digit()), "{said}");
+        }
+    }
+}

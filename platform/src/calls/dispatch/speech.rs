@@ -1,0 +1,90 @@
+//! Synthesises a row's texts while it waits in the dispatcher, so that it holds no line meanwhile.
+
+use std::sync::Arc;
+
+use futures_util::FutureExt as _;
+use tokio::sync::oneshot::{self, error::TryRecvError};
+use yunling_app::AppError;
+use yunling_app::campaigns::call_speech;
+use yunling_app::media::speech::Speech;
+use yunling_domain::Fault;
+use yunling_domain::contents::SPEECH_RULE;
+use yunling_store::attempts::{AttemptLane, NewAttempt};
+
+use crate::calls::context::CallContext;
+
+/// The state of a row's texts. Dropping it cancels their synthesis.
+#[derive(Default)]
+pub(crate) enum Texts {
+    #[default]
+    Unread,
+    Pending(oneshot::Receiver<Result<Speech, AppError>>),
+    Ready(Speech),
+}
+
+impl Texts {
+    /// Whether the row may take a line. The first call begins the synthesis.
+    ///
+    /// # Errors
+    /// The rule and the fault of a row that must not be dialled.
+    pub(super) fn are_ready(
+        &mut self,
+        context: &Arc<CallContext>,
+        row: &NewAttempt,
+    ) -> Result<bool, (&'static str, Fault)> {
+        let may_have_text = matches!(row.lane, AttemptLane::Notice | AttemptLane::Batch);
+        let outcome = match self {
+            Self::Ready(_) => return Ok(true),
+            Self::Unread if !may_have_text || !context.app.settings().speech.has_provider() => {
+                return Ok(true);
+            }
+            Self::Unread => self.begin(context, row),
+            Self::Pending(outcome) => match outcome.try_recv() {
+                Ok(outcome) => Some(outcome),
+                Err(TryRecvError::Empty) => None,
+                Err(TryRecvError::Closed) => return Err((SPEECH_RULE, Fault::Platform)),
+            },
+        };
+        let Some(outcome) = outcome else { return Ok(false) };
+        *self = Self::Ready(outcome.map_err(|error| (SPEECH_RULE, error.code.fault))?);
+        Ok(true)
+    }
+
+    /// Returns the outcome if it needs no waiting, as for most rows of a batch.
+    fn begin(
+        &mut self,
+        context: &Arc<CallContext>,
+        row: &NewAttempt,
+    ) -> Option<Result<Speech, AppError>> {
+        let (app, row) = (context.app.clone(), row.clone());
+        let mut work = Box::pin(async move { call_speech::run(&app, &row).await });
+        if let Some(outcome) = (&mut work).now_or_never() {
+            return Some(outcome);
+        }
+        let (mut sender, receiver) = oneshot::channel();
+        *self = Self::Pending(receiver);
+        let admission = Arc::clone(&context.admission);
+        tokio::spawn(async move {
+            let outcome = tokio::select! {
+                outcome = work => outcome,
+                () = sender.closed() => return,
+            };
+            let _ = sender.send(outcome);
+            // Wakes the dispatcher without making it look at the database.
+            admission.released.notify_one();
+        });
+        None
+    }
+
+    /// Whether this is a single notice that still waits for its texts.
+    pub(super) fn delay_notice(&self, row: &NewAttempt) -> bool {
+        row.lane == AttemptLane::Notice && matches!(self, Self::Pending(_))
+    }
+
+    pub(super) fn into_speech(self) -> Speech {
+        match self {
+            Self::Ready(speech) => speech,
+            Self::Unread | Self::Pending(_) => Speech::default(),
+        }
+    }
+}

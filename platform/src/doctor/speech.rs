@@ -1,0 +1,58 @@
+//! Whether the text-to-speech provider speaks a sentence in each language.
+
+use std::time::Instant;
+
+use yunling_app::config::settings::Settings;
+use yunling_app::media::speech::decode;
+use yunling_app::ports::Synthesiser;
+use yunling_domain::Lang;
+
+use super::report::{Report, both};
+use crate::speech_provider::Provider;
+
+pub(super) async fn look(settings: &Settings, report: &mut Report) {
+    let advice = || {
+        both!(
+            "检查 speech 设置（url 或 command、model、voice、api_key），并确认语音合成服务已启动",
+            "check the speech settings (url or command, model, voice, api_key), and that the provider is running"
+        )
+    };
+    let provider = match Provider::of(&settings.speech) {
+        Ok(Some(provider)) => provider,
+        Ok(None) => return,
+        Err(problem) => {
+            return report.fail("speech", both!("{problem:#}", "{problem:#}"), advice());
+        }
+    };
+    let mut failures = Vec::new();
+    for (lang, text) in [(Lang::Zh, "你好。"), (Lang::En, "Hello.")] {
+        let began = Instant::now();
+        let audio = match provider.synthesise(text, lang).await {
+            Ok(file) => decode(file).await,
+            Err(error) => Err(error),
+        };
+        let took_ms = began.elapsed().as_millis();
+        match audio.map(|audio| audio.duration_ms()) {
+            Ok(ms) => report.ok(
+                "speech",
+                both!(
+                    "语音合成（{lang}）可用：{ms} 毫秒的语音耗时 {took_ms} 毫秒",
+                    "text to speech ({lang}) made {ms} ms of audio in {took_ms} ms"
+                ),
+            ),
+            Err(why) => failures.push(both!(
+                "语音合成（{lang}）失败：{why}",
+                "text to speech ({lang}) failed: {why}"
+            )),
+        }
+    }
+    // A provider for one language is a valid choice.
+    let is_down = failures.len() == Lang::ALL.len();
+    for found in failures {
+        if is_down {
+            report.fail("speech", found, advice());
+        } else {
+            report.warn("speech", found, advice());
+        }
+    }
+}
