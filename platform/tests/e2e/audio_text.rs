@@ -204,3 +204,20 @@ async fn a_key_interrupts_a_prompt_that_is_still_being_synthesised() {
     assert_eq!(heard(&caller).await, [GOODBYE.hz]);
     assert_eq!(talk.timeline("voice_missing").await.len(), 0, "the timeout was not awaited");
 }
+
+#[tokio::test]
+async fn a_call_that_starts_in_a_flow_waits_for_its_texts() {
+    let provider = HttpProvider::start().await;
+    let steps = json!({ "start": { "hang_up": { "say": [text("{code}号李四")] } } });
+    let settings = json!({ "speech": provider.settings() });
+    let account = json!({ "flows": [flow(steps)] });
+    let TalkWorld { world, .. } = &centre::start_configured(&settings, account, |_| {}).await;
+    let callee = Handset::new(world.carrier(), "13800100070", CALLEE_HZ, json!({})).await;
+    let fields = json!({ "flow": "main", "contents": [], "finishkey": null });
+    crate::support::campaign::start(&world.api, std::slice::from_ref(&callee.number), &fields)
+        .await;
+    callee.wait_for("invite").await;
+    assert_eq!(provider.texts(), ["零号李四"], "synthesised before the answer");
+    callee.answer().await;
+    assert_eq!((heard(&callee).await, provider.texts().len()), (vec![LI_HZ], 1));
+}

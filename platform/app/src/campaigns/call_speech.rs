@@ -1,5 +1,7 @@
-//! The synthesised texts of a notice, batch or campaign call, made before it takes a line.
+//! The synthesised texts of an outbound call, made before it takes a line.
 
+use crate::agents::flow_calls::FlowSpec;
+use crate::config::directory::Account;
 use crate::media::speech::{self, Speech, Urgency};
 use crate::requests::cache::request_of;
 use crate::{App, AppError};
@@ -7,9 +9,9 @@ use serde::Deserialize;
 use yunling_domain::Lang;
 use yunling_domain::campaign::{CampaignContents, Variables};
 use yunling_domain::contents::{Content, NoticeSpec};
+use yunling_store::RequestKind;
 use yunling_store::attempts::{AttemptLane, NewAttempt};
 use yunling_store::campaigns::platform_side::briefing;
-use yunling_store::{RequestKind, StoreError};
 
 /// Synthesises a call's texts. If its rows cannot be read the result is empty, and loading the call
 /// reports why.
@@ -17,29 +19,38 @@ use yunling_store::{RequestKind, StoreError};
 /// # Errors
 /// Those of [`speech::before_dialling`].
 pub async fn run(app: &App, row: &NewAttempt) -> Result<Speech, AppError> {
-    let contents = contents(app, row).await.ok().flatten();
-    let Some((contents, account)) = contents.zip(app.directory().account(&row.account).cloned())
-    else {
+    let Some(account) = app.directory().account(&row.account).cloned() else {
         return Ok(Speech::default());
     };
+    let contents = contents(app, &account, row).await.unwrap_or_default();
     let urgency = if row.lane == AttemptLane::Batch { Urgency::Bulk } else { Urgency::Notice };
     speech::before_dialling(app, &account, &contents, urgency).await
 }
 
-/// None for a message without a text.
-async fn contents(app: &App, row: &NewAttempt) -> Result<Option<Vec<(Content, Lang)>>, StoreError> {
-    let request = request_of(app, row).await?;
-    let mut items = request.spec["contents"].as_array().into_iter().flatten();
-    if !items.any(|item| item["type"] == "text") {
-        return Ok(None);
-    }
-    let spec = if request.kind == RequestKind::Campaign {
-        briefing(app.store().reader(), &row.call_id).await?.and_then(|found| {
-            let variables = Variables::deserialize(&found.variables).ok()?;
-            CampaignContents::deserialize(&request.spec).ok()?.fill(&variables).ok()
-        })
-    } else {
-        NoticeSpec::deserialize(&request.spec).ok()
+/// The call's message, or the texts of the flow that it starts in. None if it has no text.
+async fn contents(app: &App, account: &Account, row: &NewAttempt) -> Option<Vec<(Content, Lang)>> {
+    let request = request_of(app, row).await.ok()?;
+    let of_flow = |name: &str, variables: &Variables| {
+        account.routing.flows.get(name).map(|flow| flow.texts(variables))
     };
-    Ok(spec.map(|spec| spec.contents))
+    if request.kind == RequestKind::Flow {
+        let spec = FlowSpec::deserialize(&request.spec).ok()?;
+        return of_flow(&spec.flow, &spec.variables);
+    }
+    // Only a campaign for a queue or flow has no items.
+    let items = request.spec["contents"].as_array()?;
+    if !items.is_empty() && items.iter().all(|item| item["type"] != "text") {
+        return None;
+    }
+    if request.kind != RequestKind::Campaign {
+        return Some(NoticeSpec::deserialize(&request.spec).ok()?.contents);
+    }
+    let found = briefing(app.store().reader(), &row.call_id).await.ok()??;
+    let variables = Variables::deserialize(&found.variables).ok()?;
+    match &found.rules.flow {
+        Some(flow) => of_flow(flow, &variables),
+        None => {
+            Some(CampaignContents::deserialize(&request.spec).ok()?.fill(&variables).ok()?.contents)
+        }
+    }
 }

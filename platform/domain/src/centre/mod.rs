@@ -6,8 +6,8 @@ mod config;
 mod flow;
 pub mod ivr;
 pub mod operation;
-mod said;
 pub(crate) mod reply;
+mod said;
 mod schedule;
 
 pub use config::{
