@@ -102,6 +102,7 @@ pub fn rule(name: &str) -> &str {
         "zone" => t("时区", "Time zone"),
         "max_calls" => t("最大并发数", "Max concurrent calls"),
         "max_cps" => t("每秒呼叫上限（CPS）", "CPS limit"),
+        "speech_chars_per_min" => t("每分钟合成字数", "Speech characters per minute"),
         "queue_max_len" => t("最大排队数", "Max queued calls"),
         "calls_per_callee_a_day" => t("单个被叫每日上限", "Daily limit per callee"),
         "calls_per_callee_a_week" => t("单个被叫每周上限", "Weekly limit per callee"),

@@ -37,6 +37,7 @@ pub(super) fn picker(sheet: Sheet, at: &str, required: bool, default: &'static s
     (move || {
         match kind.map(|kind| kind.get().unwrap_or_default()).as_deref() {
             None | Some("voice") => {}
+            Some("text") => return super::text::editor(sheet, &at.get_value(), required),
             Some("money") => return typed("12.50"),
             Some("time") => return typed("2026-01-05 09:30:00"),
             Some(_) => return typed("123"),

@@ -15,6 +15,9 @@ use crate::time;
 
 /// The control that fits a schema.
 pub(super) fn control(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
+    if matches!(place.how, How::Fallback) {
+        return super::text::fallback(sheet, place);
+    }
     let note = place.hint_or_default();
     let Place { at, label, hint, how, required, default, .. } = place;
     let value = sheet.read(&at).unwrap_or_default();
@@ -24,6 +27,7 @@ pub(super) fn control(sheet: Sheet, schema: &Value, place: Place) -> AnyView {
         How::Days => ticks(sheet, &at, &value, words::days()),
         How::Of(collection) => reference(sheet, &at, collection, required, default),
         How::Audio => super::audio::picker(sheet, &at, required, default),
+        How::Speech => super::text::editor(sheet, &at, required),
         How::Steps => {
             let steps = sheet.read("/steps").unwrap_or_default();
             let steps = steps.as_object().into_iter().flat_map(|steps| steps.keys());

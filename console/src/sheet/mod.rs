@@ -6,6 +6,7 @@ mod audio;
 mod control;
 mod group;
 mod summary;
+mod text;
 mod words;
 
 use std::sync::{Arc, OnceLock};

@@ -198,16 +198,17 @@ const everyForm = async ({ url, api, application, operator, open, signIn, pictur
 
   // A notification has no stored document to read, so the accepted request stands in for it.
   const accepted = (_, request) => request.postDataJSON();
+  const variables = { amount: "12.50", name: "张三" };
   await visit("/try");
   await page.getByLabel("被叫号码").fill("13800100013");
   await page.locator("[name=appid]").selectOption(application);
-  await submit("NoticeRequest", { contents: SAY }, accepted);
+  await submit("NoticeRequest", { contents: SAY, variables }, accepted);
   await visit("/batches/~new");
   await page.getByRole("button", { name: "粘贴号码" }).click();
   await page.getByLabel("号码表").fill("13800100013");
   await page.getByRole("region", { name: "导入预览" }).waitFor();
   const confirm = () => page.getByRole("dialog").getByRole("button", { name: "开始呼叫" }).click();
-  await submit("BatchNoticeRequest", { appid: application, contents: SAY }, accepted, confirm);
+  await submit("BatchNoticeRequest", { appid: application, contents: SAY, variables }, accepted, confirm);
 
   const forms = Object.keys(schemas).filter((name) => name.endsWith("Document") && schemas[name.replace("Document", "Resource")]);
   assert.ok(forms.length >= 13, forms.join());

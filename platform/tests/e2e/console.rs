@@ -13,6 +13,7 @@ use crate::first_start::{EMAIL, Installation, printed_password, succeeds};
 use crate::support::carrier::Carrier;
 use crate::support::dev::Dev;
 use crate::support::node::Node;
+use crate::support::speech::command_provider;
 use crate::support::tenant::{ACCOUNT, APPID, TOKEN};
 
 macro_rules! journeys {
@@ -71,6 +72,14 @@ async fn everything_works_under_a_path_prefix() {
     let settings = json!({ "http": { "public_url": "http://127.0.0.1/voice" } });
     let node = Node::start(&settings, &json!({ "accounts": [account] })).await;
     travel_to(&node.url(), "everything_works_under_a_path_prefix");
+}
+
+#[test]
+fn a_text_is_heard_and_saved() {
+    let folder = tempfile::tempdir().unwrap();
+    let dev = Dev::start_with(&["--speech", &command_provider(folder.path()).to_string()]);
+    let texts = folder.path().join("texts");
+    travel_with(&dev.url, "a_text_is_heard_and_saved", &[("TEXTS", texts.to_str().unwrap())]);
 }
 
 #[tokio::test]

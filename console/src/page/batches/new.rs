@@ -27,7 +27,7 @@ fn fill(description: Arc<Description>) -> AnyView {
     let sheet = Sheet::new(work, description, json!({ "contents": [{}] }), "", true);
     let preview = || Request::to("POST", "/api/v1/batch-numbers/preview");
     let fields = view! {
-        {sheet.view_fields("BatchNoticeRequest", "appid from contents times finishkey repeatkey finishvoice userdata")}
+        {sheet.view_fields("BatchNoticeRequest", "appid from contents variables times finishkey repeatkey finishvoice userdata")}
         {import.view(work, t("号码表", "Contact list"), Vec::new(), "", preview)}
     };
     let title = t("开始呼叫", "Start batch");

@@ -1,6 +1,7 @@
 //! An application's media library: the recordings that notices, campaigns and queues play.
 
 mod recorder;
+mod speech;
 mod voices;
 
 use js_sys::Uint8Array;
@@ -57,10 +58,19 @@ fn library(applications: &[(String, String)], application: Signal<String>) -> An
     let found =
         load(move || list_media(&application.get()).with("limit", "50").with("cursor", &cursor()));
     let may = session::may("media:write");
-    let open = RwSignal::new(false);
+    let (open, speaks) = (RwSignal::new(false), RwSignal::new(false));
+    let title = t("语音合成", "Text to speech");
+    let saved = move || {
+        speaks.set(false);
+        found.again();
+    };
     let add = may.then(|| {
         view! {
-            <button type="button" class="main" on:click=move |_| open.set(true)>{icon("plus")}{t("添加", "Add")}</button>
+            <span class="stack">
+                <button type="button" on:click=move |_| speaks.set(true)>{icon("media")}{title}</button>
+                <button type="button" class="main" on:click=move |_| open.set(true)>{icon("plus")}{t("添加", "Add")}</button>
+            </span>
+            {dialog(speaks, title, move || speech::view(application, saved))}
             {dialog(open, t("添加语音文件", "Add audio file"), move || upload(application, open, found))}
         }
     });
@@ -172,7 +182,10 @@ fn upload(application: Signal<String>, open: RwSignal<bool>, found: Load<MediaPa
             match request.send().await {
                 Err(failure) if failure.is("media_exists") => {
                     let _ = is_taken.try_set(true);
-                    Err(name_taken())
+                    Err(name_taken(t(
+                        "请更换名称，或勾选“替换同名文件”。",
+                        "Enter another name, or select Replace the existing file.",
+                    )))
                 }
                 other => other,
             }
@@ -184,14 +197,8 @@ fn upload(application: Signal<String>, open: RwSignal<bool>, found: Load<MediaPa
     })
 }
 
-fn name_taken() -> Failure {
-    Failure::told(
-        t("同名语音文件已存在", "An audio file with this name already exists"),
-        t(
-            "请更换名称，或勾选“替换同名文件”。",
-            "Enter another name, or select Replace the existing file.",
-        ),
-    )
+fn name_taken(advice: &'static str) -> Failure {
+    Failure::told(t("同名语音文件已存在", "An audio file with this name already exists"), advice)
 }
 
 /// What the owner of a recording should know, in a word.

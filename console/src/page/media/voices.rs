@@ -37,9 +37,16 @@ pub fn view() -> AnyView {
         "号码、数值、金额和时间由内置语音播报，无需上传语音文件。",
         "Built-in voices read out digits, numbers, amounts and times. No audio files are needed.",
     );
+    let no_provider = t(
+        "平台未启用语音合成。如需播报任意文本，请平台运营方设置 speech.url 或 speech.command。",
+        "Text to speech is not configured. To speak any text, ask the platform operator to set speech.url or speech.command.",
+    );
     let content = view! {
         <p class="soft">{about}</p>
-        {packs.show(move |found| table(&found.prompt_packs, &columns(), None))}
+        {packs.show(move |found| {
+            let off = (!found.text_to_speech).then(|| view! { <p class="soft">{no_provider}</p> });
+            view! { {off}{table(&found.prompt_packs, &columns(), None)} }.into_any()
+        })}
     };
     section(t("内置语音", "Built-in voices"), content.into_any())
 }

@@ -79,7 +79,7 @@ pub fn view(what: What, known: &Known, made: Made, description: Arc<Description>
     };
     let mut fields: Vec<AnyView> = fields.into_iter().map(|field| field.view(Some(work))).collect();
     if what == What::Notice {
-        fields.insert(1, message.view_fields("NoticeRequest", "contents"));
+        fields.insert(1, message.view_fields("NoticeRequest", "contents variables"));
     }
     let follow = move |event: web_sys::Event| {
         let select =

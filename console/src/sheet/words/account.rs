@@ -157,6 +157,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     w("queue_max_len", "最大排队数", "Max queued calls"),
                     w("calls_per_callee_a_day", "单个被叫每日上限", "Daily limit per callee"),
                     w("calls_per_callee_a_week", "单个被叫每周上限", "Weekly limit per callee"),
+                    w("speech_chars_per_min", "每分钟合成字数", "Speech characters per minute"),
                 ]
             }
         }

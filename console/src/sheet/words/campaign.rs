@@ -43,6 +43,10 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     w("appid", "应用", "Application").how(How::Of("applications")),
                     w("from", "显示号码", "Caller ID").how(How::Of("caller-ids")),
                     w("contents", "播报内容", "Message"),
+                    w("variables", "变量", "Variables").hint(
+                        "播报内容中 {名称} 的值。",
+                        "The value of each {name} in the message.",
+                    ),
                     w("times", "播放次数", "Play count"),
                     w("finishkey", "确认键", "Confirmation key").how(How::Like("1")),
                     w("repeatkey", "重听键", "Replay key").how(How::Like("2")),
@@ -59,6 +63,36 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     w("type", "类型", "Type").how(CONTENTS),
                     w("content", "内容", "Content").how(How::Audio),
                     w("lang", "语言", "Language").how(LANGUAGES),
+                ]
+            }
+        }
+        "MessageTemplateDocument" => {
+            const {
+                &[
+                    w("name", "标识", "Name").how(How::Like("bill")),
+                    w("title", "名称", "Display name"),
+                    w("lang", "语言", "Language").how(LANGUAGES),
+                    w("text", "文本", "Text")
+                        .hint(
+                            "最多 500 字。用 {名称} 表示变量。",
+                            "Up to 500 characters. Write a variable as {name}.",
+                        )
+                        .how(How::Speech),
+                ]
+            }
+        }
+        "PronunciationDocument" => {
+            const {
+                &[
+                    w("text", "原文", "Word or phrase")
+                        .hint(
+                            "区分大小写，优先匹配最长的词。",
+                            "Case-sensitive. The longest match wins.",
+                        )
+                        .how(How::Like("单先生")),
+                    w("say_as", "读作", "Read as")
+                        .hint("可填写同音字。", "Spell it as it sounds.")
+                        .how(How::Like("善先生")),
                 ]
             }
         }

@@ -60,7 +60,9 @@ pub fn default(schema: &str, field: &str) -> &'static str {
         ("AnnouncementDocument", "every_s") => t("只播一次", "Play once"),
         ("ScheduleDocument" | "NewCampaign", "zone") => t("账号时区", "Account's time zone"),
         ("OpenHoursDocument" | "CallingWindow", "days") => t("每天", "Every day"),
-        ("SayDocument" | "NewCampaign", "lang") | ("NoticeContent", "lang") => "zh",
+        ("SayDocument", "fallback") => t("提示音", "Beep"),
+        ("SayDocument" | "NewCampaign" | "MessageTemplateDocument", "lang")
+        | ("NoticeContent", "lang") => "zh",
         ("CampaignContent", "lang") => t("同播报语言", "Campaign language"),
 
         ("MenuStepDocument" | "CollectStepDocument" | "AskStepDocument", "wait_s")

@@ -50,6 +50,10 @@ pub enum How {
     Steps,
     /// A file in the media library of the document's application.
     Audio,
+    /// The same, shown only in an item of type `text`.
+    Fallback,
+    /// A text for text to speech.
+    Speech,
     /// One of these, each with its words.
     Among(&'static [(&'static str, &'static str, &'static str)]),
 }
@@ -123,6 +127,7 @@ pub fn days() -> Vec<(String, String)> {
 /// What can be said.
 const CONTENTS: How = How::Among(&[
     ("voice", "语音文件", "Audio file"),
+    ("text", "文本（语音合成）", "Text to speech"),
     ("money", "金额", "Amount"),
     ("number", "数值", "Number"),
     ("digits", "逐位播报", "Digits"),
