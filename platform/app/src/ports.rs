@@ -6,6 +6,7 @@ use crate::AppError;
 use crate::requests::click_spec::{AdditionSpec, Side};
 use crate::secrets::Plain;
 use serde::{Deserialize, Serialize};
+use std::collections::HashMap;
 use std::path::Path;
 use std::pin::Pin;
 use tokio::io::AsyncRead;
@@ -364,6 +365,12 @@ pub trait Nodes: Send + Sync + 'static {
         account: &'a AccountId,
         conversation: &'a ConversationId,
     ) -> Pending<'a, Option<Vec<ConversationEvent>>>;
+    /// The phases of conversations, given by node. Those of an unreachable node are left out.
+    fn phases<'a>(
+        &'a self,
+        account: &'a AccountId,
+        by_node: HashMap<&'a str, Vec<&'a ConversationId>>,
+    ) -> Pending<'a, Vec<(ConversationId, ConversationPhase)>>;
 }
 
 /// The live agents and queues of this node.

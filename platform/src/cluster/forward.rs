@@ -47,9 +47,15 @@ pub(crate) struct Forwarded {
 impl Forwarded {
     /// Present if the request comes from a node of this cluster.
     pub(crate) fn verify(app: &App, request: &Request) -> Option<Self> {
-        let mut words = request.header(HEADER)?.split(' ');
+        let header = request.header(HEADER)?;
+        Self::parse(header, &key(app), &app.settings().node.0.to_string())
+    }
+
+    /// Reads a header that is addressed to `node`.
+    fn parse(header: &str, key: &hmac::Key, node: &str) -> Option<Self> {
+        let mut words = header.split(' ');
         let token = hex::decode(words.next()?).ok()?;
-        hmac::verify(&key(app), app.settings().node.0.to_string().as_bytes(), &token).ok()?;
+        hmac::verify(key, node.as_bytes(), &token).ok()?;
         Some(Self {
             hops: words.next()?.parse().ok()?,
             client: words.next().and_then(|address| address.parse().ok()),
@@ -210,4 +216,34 @@ fn record_body(request: &mut Request) -> Arc<Mutex<Option<Vec<u8>>>> {
         request.set_body(Body::from_bytes_stream(body));
     }
     recorded
+}
+
+#[cfg(test)]
+mod tests {
+    use yunling_fuzz::{Limits, Target};
+
+    use super::*;
+
+    #[test]
+    fn a_header_is_accepted_only_with_this_nodes_token() {
+        let key = hmac::Key::new(hmac::HMAC_SHA256, b"test");
+        let [own, other] = ["1", "2"].map(|node| hex::encode(hmac::sign(&key, node.as_bytes())));
+        let seeds = [format!("{own} 1 192.0.2.1 id"), format!("{own} 2"), format!("{other} 1")];
+        let hops = seeds.each_ref().map(|seed| Some(Forwarded::parse(seed, &key, "1")?.hops));
+        assert_eq!(hops, [Some(1), Some(2), None]);
+        let target = Target {
+            name: "node_header",
+            run_by: "test -p yunling --lib cluster::forward",
+            seeds: seeds.map(String::into_bytes).to_vec(),
+            words: &[" ", "255", "256", "-1", "::1", "\t"],
+            longest: 8 * 1024,
+            limits: Limits { cpu_ms: 500, fixed_bytes: 1 << 16, bytes_per_byte: 16 },
+        };
+        target.run(|input| {
+            let header = String::from_utf8_lossy(input);
+            let read = Forwarded::parse(&header, &key, "1")?;
+            assert!(header.to_ascii_lowercase().starts_with(&format!("{own} ")));
+            Some((read.hops, read.client.is_some(), read.request_id.is_empty()))
+        });
+    }
 }

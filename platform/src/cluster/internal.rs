@@ -1,7 +1,8 @@
-//! `/internal/`: what only nodes ask of each other. Anybody else gets 404.
+//! `/internal/`: requests between nodes. Other clients get 404.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -11,6 +12,7 @@ use poem::{Body, EndpointExt as _, Request, Route, handler, post};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use yunling_app::App;
+use yunling_app::ports::ConversationPhase;
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{AccountId, ConversationId};
 
@@ -20,6 +22,12 @@ use crate::calls::Hub;
 
 /// The largest datagram, in base64.
 const MAX_BODY_BYTES: usize = 96 * 1024;
+/// A list is returned without a node's phases rather than wait longer.
+const PHASES_TIMEOUT: Duration = Duration::from_secs(2);
+
+type StoryRequest = (AccountId, ConversationId);
+type PhasesRequest = (AccountId, Vec<ConversationId>);
+type Phases = Vec<(ConversationId, ConversationPhase)>;
 
 /// A SIP request that arrived at a node which does not run its account's contact centre.
 #[derive(Serialize, Deserialize)]
@@ -56,13 +64,17 @@ impl Datagram {
 
 pub(crate) fn mount(routes: Route, hub: Option<&Arc<Hub>>) -> Route {
     let Some(hub) = hub else { return routes };
-    routes.at("/internal/story", post(story)).at("/internal/sip", post(sip).data(Arc::clone(hub)))
+    routes.at("/internal/story", post(story)).at("/internal/phases", post(phases)).at("/internal/sip", post(sip).data(Arc::clone(hub)))
 }
 
 async fn read<T: DeserializeOwned>(request: &Request, body: Body) -> Result<T, StatusCode> {
     request.data::<Forwarded>().ok_or(StatusCode::NOT_FOUND)?;
     let bytes = body.into_bytes_limit(MAX_BODY_BYTES).await.or(Err(StatusCode::BAD_REQUEST))?;
-    serde_json::from_slice(&bytes).or(Err(StatusCode::BAD_REQUEST))
+    parse(&bytes)
+}
+
+fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, StatusCode> {
+    serde_json::from_slice(body).or(Err(StatusCode::BAD_REQUEST))
 }
 
 #[handler]
@@ -71,8 +83,18 @@ async fn story(
     body: Body,
     app: Data<&App>,
 ) -> poem::Result<Json<Option<Vec<ConversationEvent>>>> {
-    let (account, conversation): (AccountId, ConversationId) = read(request, body).await?;
+    let (account, conversation): StoryRequest = read(request, body).await?;
     Ok(Json(app.live_stories().events(&account, &conversation)))
+}
+
+#[handler]
+async fn phases(request: &Request, body: Body, app: Data<&App>) -> poem::Result<Json<Phases>> {
+    let (account, conversations): PhasesRequest = read(request, body).await?;
+    let phase = |id: ConversationId| {
+        let phase = app.conversations()?.phase(&account, &id)?;
+        Some((id, phase))
+    };
+    Ok(Json(conversations.into_iter().filter_map(phase).collect()))
 }
 
 #[handler]
@@ -102,4 +124,56 @@ pub(super) async fn story_of(
 ) -> Option<Vec<ConversationEvent>> {
     let body = serde_json::to_vec(&(account, conversation)).ok()?;
     cluster.post(node, "/internal/story", body).await?.json().await.ok()?
+}
+
+pub(super) async fn phases_of(
+    cluster: &Cluster,
+    node: &str,
+    account: &AccountId,
+    conversations: &[&ConversationId],
+) -> Option<Phases> {
+    let body = serde_json::to_vec(&(account, conversations)).ok()?;
+    let asked = async { cluster.post(node, "/internal/phases", body).await?.json().await.ok() };
+    tokio::time::timeout(PHASES_TIMEOUT, asked).await.ok()?
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+    use yunling_fuzz::{Limits, Target};
+
+    use super::*;
+
+    /// Whether the body is accepted. If so, passing it on to another node must not change it.
+    fn is_read<T: DeserializeOwned + Serialize>(body: &[u8]) -> bool {
+        let write = |value: &T| serde_json::to_vec(value).expect("a request is JSON");
+        let Ok(written) = parse::<T>(body).map(|value| write(&value)) else { return false };
+        assert_eq!(parse::<T>(&written).map(|value| write(&value)), Ok(written));
+        true
+    }
+
+    #[test]
+    fn any_body_is_read_or_refused() {
+        let datagram = json!({
+            "account": "AC1", "agent": "1001", "call_id": "a@b", "is_initial": true,
+            "source": "192.0.2.1:5060", "base64": STANDARD.encode("INVITE sip:1@a SIP/2.0\r\n\r\n"),
+        });
+        let seeds = [datagram, json!(["AC1", "CV1"]), json!(["AC1", ["CV1", "CV2"]])];
+        let seeds = seeds.map(|seed| seed.to_string().into_bytes());
+        assert!(is_read::<Datagram>(&seeds[0]));
+        assert!(is_read::<StoryRequest>(&seeds[1]) && is_read::<PhasesRequest>(&seeds[2]));
+        let target = Target {
+            name: "internal_bodies",
+            run_by: "test -p yunling --lib cluster::internal",
+            seeds: seeds.to_vec(),
+            words: &["null", "[[", "\"\",", "==", "[::1]:0", ":65536", "\\ud800"],
+            longest: MAX_BODY_BYTES,
+            limits: Limits { cpu_ms: 500, fixed_bytes: 1 << 20, bytes_per_byte: 128 },
+        };
+        target.run(|body| {
+            let is_empty = parse::<Datagram>(body).map(|datagram| datagram.bytes().is_empty());
+            let kinds = [is_read::<Datagram>, is_read::<StoryRequest>, is_read::<PhasesRequest>];
+            (is_empty.ok(), kinds.map(|is_read| is_read(body)))
+        });
+    }
 }

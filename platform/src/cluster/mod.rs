@@ -16,7 +16,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, RwLock};
 use yunling_app::App;
-use yunling_app::ports::{Clock as _, Nodes, Pending};
+use yunling_app::ports::{Clock as _, ConversationPhase, Nodes, Pending};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{AccountId, ConversationId, Micros};
 use yunling_store::cluster_state::ClusterState;
@@ -204,5 +204,17 @@ impl Nodes for Cluster {
         conversation: &'a ConversationId,
     ) -> Pending<'a, Option<Vec<ConversationEvent>>> {
         Box::pin(internal::story_of(self, node, account, conversation))
+    }
+
+    fn phases<'a>(
+        &'a self,
+        account: &'a AccountId,
+        by_node: HashMap<&'a str, Vec<&'a ConversationId>>,
+    ) -> Pending<'a, Vec<(ConversationId, ConversationPhase)>> {
+        let asked = by_node.into_iter().map(move |(node, conversations)| async move {
+            internal::phases_of(self, node, account, &conversations).await
+        });
+        let answers = futures_util::future::join_all(asked);
+        Box::pin(async move { answers.await.into_iter().flatten().flatten().collect() })
     }
 }

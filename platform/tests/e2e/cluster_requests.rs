@@ -43,14 +43,17 @@ fn get(url: &str) -> reqwest::RequestBuilder {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_conversation_and_its_recording_are_used_through_the_other_node() {
+async fn a_conversation_its_recording_and_an_export_are_used_through_the_other_node() {
     let server = Server::start().await;
     let (TalkWorld { world, .. }, second) = &two_nodes(&server, |_| {}).await;
     let (caller, callee) = (phone(world, 0, CALLER_HZ).await, phone(world, 1, CALLEE_HZ).await);
     let sid = click(&world.api, &caller, &callee, json!({ "record": 2 })).await;
     let other = second.api();
-    let path = format!("/Accounts/{ACCOUNT}/Applications/{APPID}/ctc/Conversations/{sid}");
-    other.poll(&path, |body| body["conversation"]["state"] == "connected").await;
+    let list = format!("/Accounts/{ACCOUNT}/Applications/{APPID}/ctc/Conversations");
+    other.poll(&format!("{list}/{sid}"), |body| body["conversation"]["state"] == "connected").await;
+    for api in [&world.api, &other] {
+        api.poll(&list, |body| body["conversations"][0]["state"] == "connected").await;
+    }
     let sip = other.get(&format!("/api/v1/conversations/{sid}/sip")).await;
     assert!(sip.status == 200 && sip.body.to_string().contains("INVITE"), "{sip:?}");
 
@@ -76,6 +79,31 @@ async fn a_conversation_and_its_recording_are_used_through_the_other_node() {
     let part = get(&elsewhere).header("range", "bytes=100-199").send().await.unwrap();
     assert_eq!(part.status(), 206);
     assert_eq!(part.bytes().await.unwrap(), whole[100..200]);
+
+    let order = json!({ "format": "csv" });
+    let ordered = other.send(Method::POST, "/api/v1/cdr-exports", Some(&order)).await;
+    let id = text(&ordered.body, "id");
+    let path = format!("/api/v1/cdr-exports/{id}");
+    let export = other.poll(&path, |body| body["state"] == "ready").await;
+    let link = &text(&export, "url")[text(&export, "url").find("/export/").unwrap()..];
+    // Either node may have written it.
+    let nodes = [&world.node, second];
+    let files = nodes.map(|node| std::fs::read(node.data_dir().join(format!("exports/{id}.csv"))));
+    let [file] = <[Vec<u8>; 1]>::try_from(files.into_iter().flatten().collect::<Vec<_>>()).unwrap();
+    assert!(String::from_utf8_lossy(&file).contains(&sid));
+    for url in nodes.map(Node::url) {
+        let by_link = || get(&format!("{url}{link}"));
+        let by_token = || get(&format!("{url}{path}/file")).basic_auth(ACCOUNT, Some(TOKEN));
+        for request in [by_link(), by_token()] {
+            assert_eq!(request.send().await.unwrap().bytes().await.unwrap(), file);
+        }
+        for request in [by_link(), by_token()] {
+            let part = request.header("range", "bytes=10-19").send().await.unwrap();
+            assert_eq!(part.status(), 206);
+            assert_eq!(part.bytes().await.unwrap(), file[10..20]);
+        }
+        assert_eq!(get(&format!("{url}{path}/file")).send().await.unwrap().status(), 401);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

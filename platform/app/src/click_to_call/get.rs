@@ -18,7 +18,7 @@ use yunling_store::{StoreError, conversations};
 
 /// What `state` says of one that is accepted and has not begun.
 pub const WAITING: &str = "waiting";
-/// The `state` of one that runs on another node, in lists or while that node is unreachable.
+/// The `state` of one that runs on an unreachable node.
 pub const UNDER_WAY: &str = "under_way";
 /// What `state` says of one that is over.
 pub const ENDED: &str = "ended";

@@ -59,8 +59,8 @@ pub async fn list(
     // Memory first, then the rows: one that ends meanwhile is in either.
     let phase =
         |id: &ConversationId| app.conversations().and_then(|talks| talks.phase(account, id));
-    let live: HashMap<_, _> =
-        conversations.iter().filter_map(|id| Some((id, phase(id)?))).collect();
+    let mut live: HashMap<_, _> =
+        conversations.iter().filter_map(|id| Some((id.clone(), phase(id)?))).collect();
     let endings = talks::these(reader, account, &conversations).await?;
     let mut endings: HashMap<_, _> =
         endings.into_iter().map(|talk| (talk.conversation.clone(), talk)).collect();
@@ -71,7 +71,17 @@ pub async fn list(
         .filter(|click| !live.contains_key(&click.conversation))
         .map(|click| click.request.clone())
         .collect();
-    let dialled = attempts::dialled(reader, account, &unknown).await?;
+    let dialled: HashMap<_, _> =
+        attempts::dialled(reader, account, &unknown).await?.into_iter().collect();
+    if let Some(nodes) = app.nodes() {
+        let mut by_node: HashMap<&str, Vec<_>> = HashMap::new();
+        for click in &found.rows {
+            if let Some(Some(node)) = dialled.get(&click.request) {
+                by_node.entry(node).or_default().push(&click.conversation);
+            }
+        }
+        live.extend(nodes.phases(account, by_node).await);
+    }
     let requests = requests::these(reader, account, &request_ids).await?;
     let mut requests: HashMap<_, _> =
         requests.into_iter().map(|request| (request.accepted.id.clone(), request)).collect();
@@ -82,7 +92,7 @@ pub async fn list(
         let state = match (&ending, live.get(&click.conversation)) {
             (Some(_), _) => ENDED,
             (None, Some(phase)) => phase.name(),
-            (None, None) if dialled.contains(&click.request) => UNDER_WAY,
+            (None, None) if dialled.contains_key(&click.request) => UNDER_WAY,
             (None, None) => WAITING,
         };
         let accepted = request.map(|request| request.accepted);

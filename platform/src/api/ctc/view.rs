@@ -23,7 +23,7 @@ pub(super) struct ConversationRecord {
     account_sid: String,
     app_sid: String,
     /// `waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way` (on
-    /// another node) or `ended`.
+    /// an unreachable node) or `ended`.
     state: String,
     user_data: String,
     /// When it was accepted.

@@ -279,7 +279,7 @@ pub async fn of_request(
     read_all(rows)
 }
 
-/// The requests among these that have been dialled for, as far as their attempts are kept.
+/// The requests among these that have a dialled attempt, each with the node that dialled it.
 ///
 /// # Errors
 /// Those of a read.
@@ -287,13 +287,13 @@ pub async fn dialled(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     requests: &[RequestId],
-) -> Result<Vec<RequestId>, StoreError> {
+) -> Result<Vec<(RequestId, Option<String>)>, StoreError> {
     if requests.is_empty() {
         return Ok(Vec::new());
     }
-    let rows: Vec<String> = Entity::find()
+    let rows: Vec<(String, Option<String>)> = Entity::find()
         .select_only()
-        .column(Column::RequestId)
+        .columns([Column::RequestId, Column::Node])
         .distinct()
         .filter(compare::these(
             Column::RequestId,
@@ -305,7 +305,7 @@ pub async fn dialled(
         .into_tuple()
         .all(connection)
         .await?;
-    Ok(rows.into_iter().map(RequestId::new).collect())
+    Ok(rows.into_iter().map(|(request, node)| (RequestId::new(request), node)).collect())
 }
 
 /// The attempt of a call.

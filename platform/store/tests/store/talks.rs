@@ -207,5 +207,5 @@ async fn a_click_that_is_cancelled_is_dialled_by_no_node() {
     .unwrap();
     assert!(!late, "somebody is dialled already");
     let known = attempts::dialled(store.reader(), &account("a"), &requests).await.unwrap();
-    assert_eq!(known, requests[1..]);
+    assert_eq!(known, [(requests[1].clone(), Some(invite().node.to_string()))]);
 }

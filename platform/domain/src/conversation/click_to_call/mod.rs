@@ -20,7 +20,7 @@ use calling::{Called, Calling};
 const LAST_MINUTE_S: u32 = 60;
 
 /// How far a conversation is, as it is shown.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, serde::Serialize, serde::Deserialize)]
 pub enum ConversationPhase {
     /// The caller is being called.
     Caller,
