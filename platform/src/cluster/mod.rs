@@ -81,7 +81,19 @@ impl Cluster {
             tokio::time::sleep(POLL).await;
             if let Err(error) = self.refresh().await {
                 tracing::debug!(%error, "failed to read the cluster's state");
+            } else if self.peers.read().iter().any(peers::Peer::may_hold_locks) {
+                self.release_locks().await;
             }
+        }
+    }
+
+    /// A node that is cut off in a transaction keeps its locks. Every writer that needs one stops,
+    /// and its heartbeat with it, so the healthy nodes would declare each other dead.
+    async fn release_locks(&self) {
+        match self.state.end_stalled_sessions().await {
+            Ok(0) => {}
+            Ok(sessions) => tracing::warn!(sessions, "ended a stalled node's transaction"),
+            Err(error) => tracing::warn!(%error, "failed to check for stalled transactions"),
         }
     }
 

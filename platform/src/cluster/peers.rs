@@ -4,6 +4,7 @@
 //! clock, and time without a database counts against nobody.
 
 use std::collections::{BTreeMap, HashMap};
+use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
@@ -15,6 +16,9 @@ use yunling_store::lease::NodeRow;
 pub(super) const SILENT: Duration = Duration::from_secs(6);
 /// A node notices that it is cut off before the others do.
 const CUT_OFF: Duration = Duration::from_secs(5);
+/// While a node's silence is in this range, it may hold locks in an open transaction. PostgreSQL
+/// ends that transaction itself after 20 s.
+const MAY_HOLD_LOCKS: Range<Duration> = Duration::from_millis(1_500)..Duration::from_secs(25);
 /// The most silence that one look adds.
 const LONGEST_STEP: Duration = Duration::from_secs(1);
 
@@ -60,6 +64,10 @@ impl Peer {
 
     pub(super) fn is_dead(&self) -> bool {
         self.silent_for >= SILENT
+    }
+
+    pub(super) fn may_hold_locks(&self) -> bool {
+        MAY_HOLD_LOCKS.contains(&self.silent_for)
     }
 
     pub(super) fn dials(&self) -> bool {

@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use sqlx::postgres::{PgConnectOptions, PgPoolOptions};
 
 use crate::backend::{self, in_time, values};
-use crate::{BULK_ROWS, JobPool, Store, StoreError};
+use crate::{BULK_ROWS, JobPool, Store, StoreError, open};
 
 /// How often [`ClusterState::update`] tries against concurrent changes.
 const TRIES: usize = 8;
@@ -46,6 +46,23 @@ impl ClusterState {
     /// A connection that long searches do not compete for.
     pub fn connection(&self) -> &DatabaseConnection {
         &self.0
+    }
+
+    /// Ends the sessions of nodes that have sent nothing for 2 s while another session waits for
+    /// one of their locks. Their transactions are rolled back. Returns how many were ended.
+    ///
+    /// # Errors
+    /// Those of a read.
+    pub async fn end_stalled_sessions(&self) -> Result<usize, StoreError> {
+        let sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity \
+                   WHERE datname = current_database() AND usename = session_user \
+                   AND application_name = ? AND wait_event = 'ClientRead' \
+                   AND state_change < now() - interval '2 seconds' \
+                   AND pid IN (SELECT unnest(pg_blocking_pids(pid)) FROM pg_stat_activity \
+                               WHERE datname = current_database() AND wait_event_type = 'Lock')";
+        let ended: Vec<bool> =
+            in_time(backend::query(&self.0, sql, values![open::APPLICATION])).await?;
+        Ok(ended.into_iter().filter(|is_ended| *is_ended).count())
     }
 
     /// Every document of a kind, with its name.

@@ -90,7 +90,7 @@ const ACQUIRE: Duration = Duration::from_secs(10);
 /// How long a PostgreSQL server may take to give a connection. A server that restarts is waited for
 /// within it; one that is away for longer is told to whoever waits.
 const ACQUIRE_FROM_SERVER: Duration = Duration::from_secs(3);
-/// A reader's connection that was idle for this long is checked before use.
+/// A connection that was idle for this long is checked before use.
 const CHECK_AFTER: Duration = Duration::from_millis(250);
 /// How long a statement waits for a row that another transaction has changed. Longer than
 /// PostgreSQL takes to see a deadlock (1 s), shorter than an operation may last.
@@ -264,7 +264,10 @@ fn limits(purpose: Use) -> String {
 /// A pool that runs `setup` on each new connection. PgBouncer refuses or drops settings that are
 /// sent as startup parameters.
 fn pool_with(setup: String) -> PgPoolOptions {
-    let pool = PgPoolOptions::new().acquire_timeout(ACQUIRE_FROM_SERVER);
+    let pool = PgPoolOptions::new()
+        .acquire_timeout(ACQUIRE_FROM_SERVER)
+        .test_before_acquire(false)
+        .before_acquire(|connection, used| Box::pin(check_if_idle(connection, used.idle_for)));
     if setup.is_empty() {
         return pool;
     }
@@ -275,8 +278,11 @@ async fn set_up(connection: &mut PgConnection, setup: String) -> Result<(), sqlx
     sqlx::Executor::execute(connection, AssertSqlSafe(setup)).await.map(drop)
 }
 
+/// The `application_name` of the sessions that other nodes may end. Migrations have another.
+pub(crate) const APPLICATION: &str = "yunling";
+
 fn named(server: &PgConnectOptions) -> PgConnectOptions {
-    server.clone().application_name("yunling")
+    server.clone().application_name(APPLICATION)
 }
 
 /// A pool on PostgreSQL.
@@ -285,11 +291,13 @@ pub(crate) async fn postgres(
     connections: u32,
     purpose: Use,
 ) -> Result<DatabaseConnection, StoreError> {
+    let options = match purpose {
+        Use::Write { .. } | Use::Read { .. } => named(server),
+        Use::Migrate => server.clone().application_name("yunling migrate"),
+    };
     let pool: Result<PgPool, sqlx::Error> = pool_with(limits(purpose))
-        .test_before_acquire(false)
-        .before_acquire(|connection, used| Box::pin(check_if_idle(connection, used.idle_for)))
         .max_connections(connections.max(1))
-        .connect_with(named(server))
+        .connect_with(options)
         .await;
     pool.map(SqlxPostgresConnector::from_sqlx_postgres_pool)
         .map_err(|error| StoreError::from_sqlx(&error))
@@ -344,7 +352,7 @@ pub(crate) fn postgres_connector(server: &PgConnectOptions, limit_ms: u64) -> Co
                 .max_connections(1)
                 .idle_timeout(None)
                 .max_lifetime(None)
-                .test_before_acquire(false)
+                .before_acquire(|_, _| Box::pin(async { Ok(true) }))
                 .connect_with(options)
                 .await;
             pool.map(SqlxPostgresConnector::from_sqlx_postgres_pool)

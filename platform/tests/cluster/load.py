@@ -4,14 +4,15 @@ import csv
 import itertools
 import signal
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
 from checks import PATIENCE_S
-from cluster import CARRIERS, EDGE, HOTLINE
+from cluster import CARRIERS, EDGE, HOTLINE, NODES, Cluster
 from daemons import Daemon, find
 from rig import WAITING_LINE, Rig
 
@@ -79,6 +80,23 @@ class Load:
     def _send(self, kind: str, count: int, send: Callable[..., Any]) -> None:
         numbers = [new_number() for _ in range(count)]
         self._requests.append(self._pool.submit(lambda: Request(kind, numbers, send(*numbers))))
+
+
+@contextmanager
+def health_checks(cluster: Cluster) -> Iterator[None]:
+    """Polls each node's /healthz, as a load balancer does."""
+    stopping = threading.Event()
+
+    def poll(host: int) -> None:
+        while not stopping.wait(TICK_S):
+            cluster.get(host, "/healthz")
+
+    with ThreadPoolExecutor(len(NODES)) as pool:
+        pool.map(poll, NODES)
+        try:
+            yield
+        finally:
+            stopping.set()
 
 
 class Sipp:

@@ -12,13 +12,19 @@ class Relay:
         self._listener = socket.create_server(listen)
         self._is_open = threading.Event()
         self._is_open.set()
+        self._last_statement: bytes | None = None
         threading.Thread(target=self._accept, daemon=True).start()
 
     def cut(self) -> None:
         """Holds all data back, like a failed network. Neither side sees its connection close."""
         self._is_open.clear()
 
+    def cut_after(self, statement: bytes) -> None:
+        """Cuts as soon as this text has passed, which leaves its transaction open."""
+        self._last_statement = statement
+
     def restore(self) -> None:
+        self._last_statement = None
         self._is_open.set()
 
     def close(self) -> None:
@@ -45,6 +51,8 @@ class Relay:
             sink.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
             while data := source.recv(65536):
                 self._is_open.wait()
+                if self._last_statement and self._last_statement in data:
+                    self.cut()
                 sink.sendall(data)
         self._is_open.wait()
         with suppress(OSError):

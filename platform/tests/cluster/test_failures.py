@@ -12,7 +12,7 @@ from itertools import pairwise
 from carriers import Call
 from checks import PATIENCE_S, until
 from cluster import NODES
-from load import Load, Sipp, new_number
+from load import Load, Sipp, health_checks, new_number
 from rig import WAITING_LINE, WEBPHONE_LINE, WEBPHONES, Rig
 from webphones import WebPhones
 
@@ -58,6 +58,15 @@ class Failures(unittest.TestCase):
         relays = self.rig.relays
         with self.rig.logs_on_failure():
             self.survive(lambda host: relays[host].cut(), lambda host: relays[host].restore())
+
+    def test_a_node_cut_off_in_a_transaction_does_not_stall_the_others(self) -> None:
+        """The health check writes a row that all nodes share, so the others wait for its lock."""
+        relays = self.rig.relays
+        with self.rig.logs_on_failure(), health_checks(self.cluster):
+            self.survive(
+                lambda host: relays[host].cut_after(b"WHERE key = 'ping'"),
+                lambda host: relays[host].restore(),
+            )
 
     def restart(self, host: int, call: Call) -> None:
         process = self.cluster.nodes[host].process

@@ -26,5 +26,6 @@ mod outbox;
 mod rows;
 mod schema;
 mod sip_traces;
+mod stalled_sessions;
 mod talks;
 mod usage;
