@@ -1,7 +1,7 @@
 //! The other nodes, as their leases and profiles show them.
 //!
 //! A node is judged by how long this one has watched its lease stand still. That needs no common
-//! clock, and time without a database counts against nobody.
+//! clock, and time without a database is not counted.
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::Range;

@@ -27,7 +27,8 @@ pub struct Store {
 struct Inner {
     reader: DatabaseConnection,
     writer: Writer,
-    tasks: Mutex<Tasks>,
+    express: Writer,
+    tasks: Mutex<Vec<Tasks>>,
     jobs: JobPool,
     /// The database's file, on SQLite.
     file: Option<PathBuf>,
@@ -82,11 +83,21 @@ impl Store {
             Place::Sqlite(_) => None,
             Place::Postgres(_) => Some(Duration::from_millis(limit_ms)),
         };
-        let tasks = Tasks::start(&queue, connectors, step_limit);
+        let mut tasks = vec![Tasks::start(&queue, connectors, step_limit)];
+        let express = match &place {
+            Place::Sqlite(_) => Arc::clone(&queue),
+            Place::Postgres(server) => {
+                let own = Arc::new(Queue::new(options.live_queue, options.bulk_queue));
+                let connector = open::postgres_connector(server, limit_ms);
+                tasks.push(Tasks::start(&own, vec![connector], step_limit));
+                own
+            }
+        };
         let store = Self {
             inner: Arc::new(Inner {
                 reader,
                 writer: Writer::new(queue, limit_ms),
+                express: Writer::new(express, limit_ms),
                 tasks: Mutex::new(tasks),
                 jobs,
                 file,
@@ -146,9 +157,16 @@ impl Store {
         &self.inner.reader
     }
 
-    /// The writer: the only way to change anything.
+    /// The writer, through which all changes go.
     pub fn writer(&self) -> &Writer {
         &self.inner.writer
+    }
+
+    /// On PostgreSQL, a second writer for the few short writes between a captcha's request and its
+    /// INVITE. Its writes are not ordered with those of [`writer`](Self::writer), so they must be safe
+    /// beside another node's. On SQLite it is the same writer.
+    pub fn express_writer(&self) -> &Writer {
+        &self.inner.express
     }
 
     /// Whether a write reaches the disk: writes one.
@@ -243,7 +261,8 @@ impl Store {
     /// # Errors
     /// A connection that does not close; everything acknowledged is safe all the same.
     pub async fn close(self) -> Result<(), StoreError> {
-        self.inner.tasks.lock().await.close().await;
+        futures_util::future::join_all(self.inner.tasks.lock().await.iter_mut().map(Tasks::close))
+            .await;
         match &self.inner.jobs {
             JobPool::Sqlite(pool) => pool.close().await,
             JobPool::Postgres(pool) => pool.close().await,

@@ -86,7 +86,8 @@ class Failures(unittest.TestCase):
         assert victim
         until(self.an_agent_talks, "an agent talks")
 
-        failed_s = time.time()
+        edge_log = self.cluster.folder / "kamailio.log"
+        failed_s, logged = time.time(), len(edge_log.read_text())
         fail(victim)
         self.cluster.wait_for_nodes(others(victim))
         for agent in WEBPHONES:
@@ -107,6 +108,7 @@ class Failures(unittest.TestCase):
             error.add_note(str(self.rig.request("/api/v1/agent-states/1001")))
             raise
         for host in others(victim):
+            self.assertNotIn(f"{self.cluster.ip(host)}:5060 is down", edge_log.read_text()[logged:])
             self.hang_up(held[host])
         self.load.stop()
 

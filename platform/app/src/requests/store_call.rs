@@ -38,9 +38,9 @@ pub(crate) async fn store_call<T: DeserializeOwned>(
     // This node has reserved a click's first channel, so no other should claim the row.
     let pinned = (click.is_some() && app.conversations().is_some() && app.has_peers())
         .then(|| (attempt.call_id.clone(), app.settings().node.0.to_string()));
-    let known = app
-        .store()
-        .writer()
+    let known = attempt
+        .lane
+        .writer(app.store())
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
                 let known = keep(tx, answer.as_ref(), now).await?;

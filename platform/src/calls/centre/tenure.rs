@@ -203,7 +203,7 @@ impl Hub {
             |agent: &str| if is_new { !missing.contains(agent) } else { released.contains(agent) };
         if is_new || !released.is_empty() {
             if is_new && self.context().is_some() {
-                // Nobody is offered a call before it is known who is free.
+                // No call is offered until the agents' states are loaded.
                 self.with(account, |state, now| state.block(&state.all_agents() - &missing, now));
             }
             self.load(context, account, is_loaded).await?;

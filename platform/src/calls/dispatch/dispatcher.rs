@@ -212,7 +212,7 @@ impl Dispatcher {
         }
         claim.now = self.context.app.clock().now();
         let outlook = self.outlook.clone();
-        let writer = self.context.app.store().writer();
+        let writer = self.context.app.store().express_writer();
         let (claimed, version) = writer
             .write(Lane::Live, move |tx| {
                 Box::pin(async move {

@@ -83,7 +83,7 @@ impl LegWriter {
             rule: row.rule.clone(),
             at,
         };
-        let writer = self.store.writer();
+        let writer = row.lane.writer(&self.store);
         match self.id {
             Some(id) => {
                 // Once it has left, another trunk is no further call.

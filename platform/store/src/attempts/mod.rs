@@ -68,6 +68,14 @@ pub enum AttemptLane {
 impl AttemptLane {
     /// All, in the order of dialling.
     pub const ALL: [Self; 4] = [Self::Talk, Self::Captcha, Self::Notice, Self::Batch];
+
+    /// The writer that stores an attempt of this lane and permits its INVITE.
+    pub fn writer(self, store: &crate::Store) -> &crate::Writer {
+        match self {
+            Self::Captcha => store.express_writer(),
+            Self::Talk | Self::Notice | Self::Batch => store.writer(),
+        }
+    }
 }
 
 /// How far an attempt is.

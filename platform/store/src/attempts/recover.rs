@@ -220,12 +220,11 @@ pub async fn renew_leases(
     node: NodeNumber,
     lease_until: Micros,
 ) -> Result<u64, StoreError> {
-    let renewed = Entity::update_many()
-        .col_expr(Column::LeaseUntil, Expr::value(lease_until.0))
-        .filter(left_behind(Orphaned::By(node)))
-        .exec(tx)
-        .await?;
-    Ok(renewed.rows_affected)
+    // Waiting for a row could deadlock with the express writer. A lease outlasts several renewals.
+    let select = "SELECT id FROM attempt WHERE state IN (1, 2, 3) AND node = ?";
+    let unlocked = backend::among(tx.get_database_backend(), "id", select);
+    let sql = format!("UPDATE attempt SET lease_until = ? WHERE {unlocked}");
+    backend::execute(tx, &sql, vec![lease_until.0.into(), node.to_string().into()]).await
 }
 
 /// Keys of rows that ended before `before`, the oldest first, at most `limit` above `above`. A read

@@ -404,3 +404,21 @@ async fn an_operation_that_takes_too_long_is_given_up_alone() {
     assert_eq!(seen, 1);
     assert_eq!(number(store, "SELECT COUNT(*) FROM mark WHERE n = 1").await, 0);
 }
+
+#[ignore = "needs PostgreSQL: the suite store_postgres runs it"]
+#[tokio::test]
+async fn an_express_write_does_not_wait_for_the_writer() {
+    let database = TestDatabase::fresh().await;
+    let store = &database.store;
+    table(store).await;
+    let (held, mut hold) = hold(store);
+    hold.entered().await;
+    let express = store.express_writer().write(Lane::Live, |tx| {
+        Box::pin(async move { Ok(tx.execute_unprepared("INSERT INTO mark VALUES (1)").await?) })
+    });
+    express.await.unwrap();
+    assert_eq!(number(store, "SELECT COUNT(*) FROM mark WHERE n = 1").await, 1);
+    drop(hold);
+    // It would have timed out if the express write had waited for it.
+    held.await.unwrap().unwrap();
+}
