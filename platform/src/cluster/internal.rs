@@ -64,7 +64,10 @@ impl Datagram {
 
 pub(crate) fn mount(routes: Route, hub: Option<&Arc<Hub>>) -> Route {
     let Some(hub) = hub else { return routes };
-    routes.at("/internal/story", post(story)).at("/internal/phases", post(phases)).at("/internal/sip", post(sip).data(Arc::clone(hub)))
+    routes
+        .at("/internal/story", post(story))
+        .at("/internal/phases", post(phases))
+        .at("/internal/sip", post(sip).data(Arc::clone(hub)))
 }
 
 async fn read<T: DeserializeOwned>(request: &Request, body: Body) -> Result<T, StatusCode> {

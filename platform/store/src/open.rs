@@ -295,10 +295,8 @@ pub(crate) async fn postgres(
         Use::Write { .. } | Use::Read { .. } => named(server),
         Use::Migrate => server.clone().application_name("yunling migrate"),
     };
-    let pool: Result<PgPool, sqlx::Error> = pool_with(limits(purpose))
-        .max_connections(connections.max(1))
-        .connect_with(options)
-        .await;
+    let pool: Result<PgPool, sqlx::Error> =
+        pool_with(limits(purpose)).max_connections(connections.max(1)).connect_with(options).await;
     pool.map(SqlxPostgresConnector::from_sqlx_postgres_pool)
         .map_err(|error| StoreError::from_sqlx(&error))
 }
