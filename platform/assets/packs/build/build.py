@@ -11,9 +11,10 @@ from scipy.signal import resample_poly
 
 import sound
 import synthesis
+import takes
 
 PACK_RATE_HZ = 16_000
-VERSION = "1.0.0"
+VERSION = "1.1.0"
 
 # Chosen by ear and by a recogniser (README.md): one voice, one style row and speed for all units.
 VOICES = {
@@ -33,11 +34,11 @@ LETTERS = dict(zip(
 ))
 
 # Said by phonemes: as plain text they would be read as a word.
-PHONEMES = {"en": {"am": "ˈA ˈɛm", "pm": "pˈi ˈɛm", "letter-o": "ˈOʊ"}, "zh": {}}
+PHONEMES = {"en": {"am": "ˈA ˈɛm", "pm": "pˈi ˈɛm"}, "zh": {}}
 
 # Vowels at the start of an utterance get a false onset (A is heard as "lay"): these are said three
 # times, and the last one is kept.
-REPEATED = {"en": {"letter-a", "letter-e", "letter-o", "am"}, "zh": set()}
+REPEATED = {"en": {"letter-a", "am"}, "zh": set()}
 
 PHRASES = {
     "zh": {
@@ -84,7 +85,21 @@ PHRASES = {
 }
 
 
+def speak_take(voice: synthesis.Synthesiser, take: takes.Take) -> np.ndarray:
+    speaker = voice.in_voice(take.voice) if take.voice else voice
+    samples = speaker.say_phonemes(take.phonemes, take.speed, take.style_row)
+    if take.onset is None:
+        return samples
+    consonant, vowel = (
+        sound.levelled(sound.trimmed(part, synthesis.RATE_HZ), synthesis.RATE_HZ)
+        for part in (speak_take(voice, take.onset), samples)
+    )
+    return takes.spliced(consonant, vowel, synthesis.RATE_HZ)
+
+
 def speak_unit(voice, lang, settings, token, text):
+    if token in takes.TAKES[lang]:
+        return speak_take(voice, takes.TAKES[lang][token])
     speed, row = settings["unit_speed"], settings["unit_row"]
     phonemes = PHONEMES[lang].get(token)
     if token.startswith("letter-"):
@@ -148,7 +163,7 @@ def main():
         "version": VERSION,
         "lang": lang,
         "grammar": 1,
-        "voice": f"Kokoro-82M {settings['voice']}",
+        "voice": f"Kokoro-82M {settings['voice']}" + (", am_michael" if lang == "zh" else ""),
         "licence": "Apache-2.0",
         "attribution": "Kokoro-82M by hexgrad (Apache-2.0), ONNX; voices from kokoro-js "
         "(Apache-2.0)",

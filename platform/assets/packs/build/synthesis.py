@@ -1,4 +1,5 @@
 """From words to sound: phonemes by misaki (Chinese) and espeak-ng (English), then Kokoro."""
+import copy
 import functools
 import subprocess
 
@@ -24,7 +25,14 @@ class Synthesiser:
         )
         self.vocabulary = models.vocabulary()
         self.styles = models.voice(voice, node_modules)
+        self.node_modules = node_modules
         self.phonemes = chinese_phonemes if lang == "zh" else english_phonemes
+
+    def in_voice(self, voice: str) -> "Synthesiser":
+        """Another voice that shares this one's model."""
+        other = copy.copy(self)
+        other.styles = models.voice(voice, self.node_modules)
+        return other
 
     def say(self, text, speed, style_row=None):
         """Samples of a text, as floats at 24 kHz."""
