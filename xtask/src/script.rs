@@ -22,6 +22,7 @@ use crate::tally::Tally;
 use crate::watched;
 use crate::workspace::Workspace;
 use anyhow::{Context, Result};
+use std::ffi::OsString;
 use std::process::Command;
 use std::time::Duration;
 
@@ -140,6 +141,14 @@ pub(crate) const SCRIPTS: &[Script] = &[
         postgres: false,
     },
     Script {
+        name: "speech",
+        commands: &[&["python3", "-m", "checks", "platform/tests/speech"]],
+        tools: &[PYTHON],
+        npm: &[],
+        python: Some("platform/tests/speech/requirements.txt"),
+        postgres: false,
+    },
+    Script {
         name: "examples",
         commands: &[
             BUILD_SDK,
@@ -152,6 +161,11 @@ pub(crate) const SCRIPTS: &[Script] = &[
         postgres: false,
     },
 ];
+
+/// The `PYTHONPATH` of scripts.
+pub(crate) fn python_path(workspace: &Workspace) -> Result<OsString> {
+    Ok(std::env::join_paths(PYTHON_PATH.iter().map(|folder| workspace.root().join(folder)))?)
+}
 
 /// A suite that is a program, or several.
 #[derive(Debug, PartialEq, Eq)]
@@ -191,8 +205,7 @@ impl Script {
         limit: Duration,
     ) -> Result<Tally> {
         let server = DevServer::start(&workspace.build_yunling()?)?;
-        let python_path =
-            std::env::join_paths(PYTHON_PATH.iter().map(|folder| workspace.root().join(folder)))?;
+        let python_path = python_path(workspace)?;
         let mut tally = Tally::default();
         for words in self.commands {
             let (program, arguments) = words.split_first().context("a command has a program")?;

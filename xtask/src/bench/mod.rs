@@ -11,6 +11,7 @@ mod cdr;
 mod centre;
 mod child;
 mod cluster;
+mod codes;
 mod database;
 mod deliveries;
 mod node;
@@ -53,6 +54,8 @@ enum Subject {
     Bridge(bridge::Bridges),
     /// Captchas: from request to INVITE, alone and beside a batch at full speed
     Captcha(captcha::Captchas),
+    /// Verification codes: how many a speech recogniser transcribes exactly after G.711
+    Codes(codes::Codes),
     /// Call records: searches, deep pages and exports among many
     Cdr(cdr::Cdrs),
     /// PostgreSQL: round trips per call, and batches and captchas with 2 ms of latency
@@ -140,6 +143,7 @@ impl Bench {
             Subject::Notices(notices) => notices.run(workspace),
             Subject::Bridge(bridges) => bridges.run(workspace),
             Subject::Captcha(captchas) => captchas.run(workspace),
+            Subject::Codes(codes) => codes.run(workspace),
             Subject::Cdr(cdrs) => cdrs.run(workspace),
             Subject::Database(options) => options.run(workspace, "database", database::measure),
             Subject::Deliveries(callbacks) => callbacks.run(workspace),
