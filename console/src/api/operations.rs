@@ -743,6 +743,31 @@ pub fn detach_media_document(recording: &str) -> Request<MediaResource> {
     Request::new("POST", format!("/api/v1/media-documents/{}/detach", part(recording)))
 }
 
+/// List message templates
+pub fn list_message_templates() -> Request<MessageTemplateResources> {
+    Request::new("GET", "/api/v1/message-templates".to_owned())
+}
+
+/// Delete a message template
+pub fn delete_message_template(template: &str) -> Request<()> {
+    Request::new("DELETE", format!("/api/v1/message-templates/{}", part(template)))
+}
+
+/// Get a message template
+pub fn get_message_template(template: &str) -> Request<MessageTemplateResource> {
+    Request::new("GET", format!("/api/v1/message-templates/{}", part(template)))
+}
+
+/// Create or update a message template
+pub fn put_message_template(template: &str, body: &MessageTemplateDocument) -> Request<serde_json::Value> {
+    Request::new("PUT", format!("/api/v1/message-templates/{}", part(template))).json(body)
+}
+
+/// Detach a message template from its file set
+pub fn detach_message_template(template: &str) -> Request<MessageTemplateResource> {
+    Request::new("POST", format!("/api/v1/message-templates/{}/detach", part(template)))
+}
+
 /// Complete single sign-on
 pub fn finish_oidc(name: &str) -> Request<()> {
     Request::new("GET", format!("/api/v1/oidc/{}/callback", part(name)))
@@ -776,6 +801,31 @@ pub fn get_policy() -> Request<Policy> {
 /// List prompt packs
 pub fn list_prompt_packs() -> Request<PromptPacks> {
     Request::new("GET", "/api/v1/prompt-packs".to_owned())
+}
+
+/// List pronunciations
+pub fn list_pronunciations() -> Request<PronunciationResources> {
+    Request::new("GET", "/api/v1/pronunciations".to_owned())
+}
+
+/// Delete a pronunciation
+pub fn delete_pronunciation(word: &str) -> Request<()> {
+    Request::new("DELETE", format!("/api/v1/pronunciations/{}", part(word)))
+}
+
+/// Get a pronunciation
+pub fn get_pronunciation(word: &str) -> Request<PronunciationResource> {
+    Request::new("GET", format!("/api/v1/pronunciations/{}", part(word)))
+}
+
+/// Create or update a pronunciation
+pub fn put_pronunciation(word: &str, body: &PronunciationDocument) -> Request<serde_json::Value> {
+    Request::new("PUT", format!("/api/v1/pronunciations/{}", part(word))).json(body)
+}
+
+/// Detach a pronunciation from its file set
+pub fn detach_pronunciation(word: &str) -> Request<PronunciationResource> {
+    Request::new("POST", format!("/api/v1/pronunciations/{}/detach", part(word)))
 }
 
 /// List pending queue calls
@@ -931,6 +981,11 @@ pub fn end_session(session_id: &str) -> Request<()> {
 /// List sign-in options
 pub fn get_sign_in_options() -> Request<SignInOptions> {
     Request::new("GET", "/api/v1/sign-in-options".to_owned())
+}
+
+/// Synthesise a text
+pub fn preview_speech(body: &SpeechRequest) -> Request<Raw> {
+    Request::new("POST", "/api/v1/speech".to_owned()).json(body)
 }
 
 /// List sub-accounts

@@ -739,6 +739,9 @@ pub struct BatchNoticeRequest {
     /// Your own data, returned in every result callback. At most 4 KiB of UTF-8.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub userdata: Option<String>,
+    /// Addition: a value for each `{name}` in the contents.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub variables: Option<std::collections::BTreeMap<String, String>>,
 }
 
 /// A page of batches.
@@ -1456,7 +1459,8 @@ pub struct CampaignContent {
     /// `zh` or `en`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<String>,
-    /// `voice`, `time`, `money`, `number` or `digits`.
+    /// `voice`, `text`, `template`, `time`, `money`, `number` or `digits`. A `template` is saved as
+    /// the `text` that it has now.
     pub r#type: String,
 }
 
@@ -2238,10 +2242,14 @@ pub enum ContentType {
     Number,
     #[serde(rename = "digits")]
     Digits,
+    #[serde(rename = "text")]
+    Text,
+    #[serde(rename = "template")]
+    Template,
 }
 
 impl ContentType {
-    pub const ALL: &[Self] = &[Self::Voice, Self::Time, Self::Money, Self::Number, Self::Digits];
+    pub const ALL: &[Self] = &[Self::Voice, Self::Time, Self::Money, Self::Number, Self::Digits, Self::Text, Self::Template];
 
     pub fn as_str(self) -> &'static str {
         match self {
@@ -2250,6 +2258,8 @@ impl ContentType {
             Self::Money => "money",
             Self::Number => "number",
             Self::Digits => "digits",
+            Self::Text => "text",
+            Self::Template => "template",
         }
     }
 }
@@ -3180,6 +3190,9 @@ pub struct LimitsDocument {
     /// Maximum calls waiting for a line. Default: the node's `calls.queue_max_len`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue_max_len: Option<i64>,
+    /// Maximum characters synthesised per minute on each node. Default: the node's `speech.chars_per_min`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub speech_chars_per_min: Option<i64>,
 }
 
 /// Details of an invitation or password reset link.
@@ -3565,6 +3578,59 @@ impl MessageDirection {
             Self::Received => "received",
         }
     }
+}
+
+/// A saved text. Notifications, batches and campaigns use it with the content type `template`.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct MessageTemplateDocument {
+    /// `zh` or `en`. Default: `zh`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lang: Option<String>,
+    /// The name.
+    pub name: String,
+    /// The text to speak, at most 500 characters. `{name}` is replaced by that variable.
+    pub text: String,
+    /// A display name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub title: Option<String>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct MessageTemplateResource {
+    pub document: MessageTemplateDocument,
+    /// The resource's key in the collection.
+    pub key: String,
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
+    pub owner: String,
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
+    pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
+    #[serde(rename = "updatedAt")]
+    pub updated_at: String,
+    /// Increases by one with each change. Also sent as the `ETag`.
+    pub version: i64,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct MessageTemplateResources {
+    /// The cursor for the next page. Absent on the last page.
+    #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
+    pub next_cursor: Option<String>,
+    pub resources: Vec<MessageTemplateResource>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct MessageTemplateWritten {
+    /// Generated secrets. They are returned only once.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub minted: Option<Vec<serde_json::Value>>,
+    pub resource: MessageTemplateResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// A newly created API key.
@@ -3982,7 +4048,9 @@ pub struct NoticeAnswer {
 pub struct NoticeContent {
     /// `voice`: an audio file in the application's media library. `time`: `YYYY-MM-DD`,
     /// `YYYY-MM-DD HH:mm:ss` or `HH:mm`. `money`: an amount in yuan with at most 2 decimals. `number`:
-    /// a cardinal number. `digits`: digits and letters, read one by one.
+    /// a cardinal number. `digits`: digits and letters, read one by one. Additions: `text`: free text of
+    /// at most 500 characters, if the operator has configured text to speech. `template`: the name of a
+    /// message template.
     pub content: String,
     /// Addition: the language of this item.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -4057,6 +4125,9 @@ pub struct NoticeRequest {
     /// Your own data, returned in the result callback. At most 4 KiB of UTF-8.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub userdata: Option<String>,
+    /// Addition: a value for each `{name}` in the contents.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub variables: Option<std::collections::BTreeMap<String, String>>,
 }
 
 /// A time range on given days of the week.
@@ -4261,6 +4332,56 @@ pub struct PromptPack {
 pub struct PromptPacks {
     #[serde(rename = "promptPacks")]
     pub prompt_packs: Vec<PromptPack>,
+    /// Whether the operator has configured text to speech.
+    #[serde(rename = "textToSpeech")]
+    pub text_to_speech: bool,
+}
+
+/// A substitution that is made in every `text` before it is synthesised.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PronunciationDocument {
+    /// What is read instead, such as characters that sound the same.
+    pub say_as: String,
+    /// The word or phrase as it is written. Matching is case-sensitive, and the longest match wins.
+    pub text: String,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PronunciationResource {
+    pub document: PronunciationDocument,
+    /// The resource's key in the collection.
+    pub key: String,
+    /// The resource's manager: `console`, or `file:` followed by the `yunling apply` set name.
+    pub owner: String,
+    /// The resource's secrets by field name. Equal fingerprints mean equal secrets.
+    pub secrets: std::collections::BTreeMap<String, serde_json::Value>,
+    #[serde(rename = "updatedAt")]
+    pub updated_at: String,
+    /// Increases by one with each change. Also sent as the `ETag`.
+    pub version: i64,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PronunciationResources {
+    /// The cursor for the next page. Absent on the last page.
+    #[serde(rename = "nextCursor", skip_serializing_if = "Option::is_none")]
+    pub next_cursor: Option<String>,
+    pub resources: Vec<PronunciationResource>,
+}
+
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PronunciationWritten {
+    /// Generated secrets. They are returned only once.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub minted: Option<Vec<serde_json::Value>>,
+    pub resource: PronunciationResource,
+    /// Callback URLs that this server blocks. They do not prevent saving.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub warnings: Option<Vec<String>>,
 }
 
 /// A single sign-on provider.
@@ -4826,10 +4947,13 @@ pub struct RouteWritten {
 pub struct SayDocument {
     /// The value to speak, or for `voice` an audio file in the application's media library. `{name}` is replaced by that call variable.
     pub content: String,
+    /// For `text`: the audio file to play if it is not synthesised in time. Default: a beep.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fallback: Option<String>,
     /// `zh` or `en`. Default: `zh`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lang: Option<String>,
-    /// `voice`, `time`, `money`, `number` or `digits`.
+    /// `voice`, `text`, `time`, `money`, `number` or `digits`.
     pub r#type: String,
 }
 
@@ -5143,6 +5267,41 @@ pub struct SpecialDaysDocument {
     /// The last date. Default: the first date.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<String>,
+}
+
+/// The language of a text.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum SpeechLanguage {
+    #[default]
+    #[serde(rename = "zh")]
+    Zh,
+    #[serde(rename = "en")]
+    En,
+}
+
+impl SpeechLanguage {
+    pub const ALL: &[Self] = &[Self::Zh, Self::En];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Zh => "zh",
+            Self::En => "en",
+        }
+    }
+}
+
+/// A text to speak.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct SpeechRequest {
+    /// Default: `zh`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub lang: Option<SpeechLanguage>,
+    /// At most 500 characters once the variables are filled in. `{name}` is replaced by that variable.
+    pub text: String,
+    /// A value for each `{name}` in the text.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub variables: Option<std::collections::BTreeMap<String, String>>,
 }
 
 /// A step. Set exactly one field.

@@ -216,6 +216,14 @@ ERROR_CODES = {
         "no_cdr_url",
         {"zh": ("应用没有配置话单推送地址 cdr_url", "在应用配置中填写 cdr_url"), "en": ("The application has no CDR callback URL", "Set the application's cdr_url")},
     ),
+    "13020": (
+        "speech_not_set_up",
+        {"zh": ("平台未启用语音合成", "请平台运营方设置 speech.url 或 speech.command，或改用语音文件"), "en": ("Text to speech is not configured", "Ask the platform operator to set speech.url or speech.command, or use an audio file")},
+    ),
+    "13021": (
+        "text_rejected",
+        {"zh": ("语音合成服务无法朗读该文本", "检查文本及其语言；若其他文本也失败，请联系平台运营方"), "en": ("The text-to-speech provider cannot speak this text", "Check the text and its language; if other texts fail too, contact the platform operator")},
+    ),
     "20001": (
         "caller_id_not_owned",
         {"zh": ("from 不是该账号的号码", "使用账号名下的号码，或省略 from"), "en": ("The caller ID in `from` does not belong to the account", "Use one of the account's caller IDs, or omit `from`")},
@@ -280,6 +288,10 @@ ERROR_CODES = {
         "too_many_test_events",
         {"zh": ("上一个测试事件仍在发送", "待其完成后重试"), "en": ("Another test event is still being sent", "Wait for it to finish, then try again")},
     ),
+    "21020": (
+        "speech_at_limit",
+        {"zh": ("账号的语音合成用量已达上限", "按 Retry-After 稍后重试，或申请提高上限"), "en": ("The account's text-to-speech limit has been reached", "Retry after the delay in Retry-After, or request a higher limit")},
+    ),
     "22001": (
         "not_bridged",
         {"zh": ("双方尚未接通，不能加入第三方", "待双方接通后再加入"), "en": ("A third party cannot be added before the call is connected", "Add the third party after both parties are connected")},
@@ -343,5 +355,9 @@ ERROR_CODES = {
     "50005": (
         "recording_store_unavailable",
         {"zh": ("录音存储暂不可用", "稍后重试"), "en": ("Recording storage is temporarily unavailable", "Try again later")},
+    ),
+    "50020": (
+        "speech_unavailable",
+        {"zh": ("语音合成服务故障或超时", "稍后重试；平台运营方可运行 yunling doctor 检查"), "en": ("The text-to-speech provider failed or timed out", "Try again later; the platform operator can check the provider with yunling doctor")},
     ),
 }

@@ -2734,6 +2734,95 @@ class Operations:
             f"/api/v1/media-documents/{part(recording)}/detach",
         )
 
+    def list_message_templates(
+        self,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.MessageTemplateResource, t.MessageTemplateResources]:
+        """List message templates
+
+        A message template is a saved text with variables. Notifications, batches and campaigns use it with the content type `template`.
+
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "resources",
+            "GET",
+            "/api/v1/message-templates",
+            query={"limit": limit, "cursor": cursor},
+        )
+
+    def delete_message_template(
+        self,
+        template: str,
+        *,
+        if_match: int | str | None = None,
+    ) -> None:
+        """Delete a message template
+
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
+
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        """
+        return self._transport.json(
+            "DELETE",
+            f"/api/v1/message-templates/{part(template)}",
+            headers={"If-Match": if_match},
+        )
+
+    def get_message_template(
+        self,
+        template: str,
+    ) -> t.MessageTemplateResource:
+        """Get a message template
+
+        A message template is a saved text with variables. Notifications, batches and campaigns use it with the content type `template`.
+        """
+        return self._transport.json(
+            "GET",
+            f"/api/v1/message-templates/{part(template)}",
+        )
+
+    def put_message_template(
+        self,
+        template: str,
+        body: t.MessageTemplateDocument,
+        *,
+        plan: bool | None = None,
+        if_match: int | str | None = None,
+        if_none_match: Literal["*"] | None = None,
+    ) -> t.MessageTemplateWritten | t.ResourceChanges:
+        """Create or update a message template
+
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
+
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
+        """
+        return self._transport.json(
+            "PUT",
+            f"/api/v1/message-templates/{part(template)}",
+            json=body,
+            query={"plan": plan},
+            headers={"If-Match": if_match, "If-None-Match": if_none_match},
+        )
+
+    def detach_message_template(
+        self,
+        template: str,
+    ) -> t.MessageTemplateResource:
+        """Detach a message template from its file set
+
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/message-templates/{part(template)}/detach",
+        )
+
     def remove_operator_second_factor(
         self,
         email: str,
@@ -2810,6 +2899,95 @@ class Operations:
             "promptPacks",
             "GET",
             "/api/v1/prompt-packs",
+        )
+
+    def list_pronunciations(
+        self,
+        *,
+        limit: int | None = None,
+        cursor: str | None = None,
+    ) -> Pages[t.PronunciationResource, t.PronunciationResources]:
+        """List pronunciations
+
+        A pronunciation replaces a word in every text before it is synthesised. Its key is the word, percent-encoded in paths.
+
+        :param limit: The page size, 1 to 500.
+        :param cursor: The `nextCursor` of the previous page.
+        """
+        return self._transport.pages(
+            "resources",
+            "GET",
+            "/api/v1/pronunciations",
+            query={"limit": limit, "cursor": cursor},
+        )
+
+    def delete_pronunciation(
+        self,
+        word: str,
+        *,
+        if_match: int | str | None = None,
+    ) -> None:
+        """Delete a pronunciation
+
+        Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
+
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        """
+        return self._transport.json(
+            "DELETE",
+            f"/api/v1/pronunciations/{part(word)}",
+            headers={"If-Match": if_match},
+        )
+
+    def get_pronunciation(
+        self,
+        word: str,
+    ) -> t.PronunciationResource:
+        """Get a pronunciation
+
+        A pronunciation replaces a word in every text before it is synthesised. Its key is the word, percent-encoded in paths.
+        """
+        return self._transport.json(
+            "GET",
+            f"/api/v1/pronunciations/{part(word)}",
+        )
+
+    def put_pronunciation(
+        self,
+        word: str,
+        body: t.PronunciationDocument,
+        *,
+        plan: bool | None = None,
+        if_match: int | str | None = None,
+        if_none_match: Literal["*"] | None = None,
+    ) -> t.PronunciationWritten | t.ResourceChanges:
+        """Create or update a pronunciation
+
+        Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
+
+        :param plan: Returns the planned changes without applying them.
+        :param if_match: The expected `ETag`, or `*`. A mismatch fails with `conflict`.
+        :param if_none_match: Send `*` to create only. An existing name fails with `already_exists`.
+        """
+        return self._transport.json(
+            "PUT",
+            f"/api/v1/pronunciations/{part(word)}",
+            json=body,
+            query={"plan": plan},
+            headers={"If-Match": if_match, "If-None-Match": if_none_match},
+        )
+
+    def detach_pronunciation(
+        self,
+        word: str,
+    ) -> t.PronunciationResource:
+        """Detach a pronunciation from its file set
+
+        The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
+        """
+        return self._transport.json(
+            "POST",
+            f"/api/v1/pronunciations/{part(word)}/detach",
         )
 
     def get_queue_calls(
@@ -3366,6 +3544,23 @@ class Operations:
             "GET",
             "/api/v1/sign-in-options",
             anonymous=True,
+        )
+
+    def preview_speech(
+        self,
+        body: t.SpeechRequest,
+    ) -> Answer:
+        """Synthesise a text
+
+        Returns a WAV file of the text as callees hear it, with the account's pronunciations applied.
+        To keep it, upload it as an audio file. It counts towards the account's text-to-speech limit.
+        Fails with `speech_not_set_up` if the operator has not configured a provider. Requires the
+        `media:write` scope.
+        """
+        return self._transport.file(
+            "POST",
+            "/api/v1/speech",
+            json=body,
         )
 
     def list_sub_accounts(

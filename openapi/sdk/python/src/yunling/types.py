@@ -551,6 +551,8 @@ BatchNoticeRequest = TypedDict(
         "to": 'Union[str, float]',
         # Your own data, returned in every result callback. At most 4 KiB of UTF-8.
         "userdata": 'NotRequired[Union[str, float]]',
+        # Addition: a value for each `{name}` in the contents.
+        "variables": 'NotRequired[dict[str, Union[str, float]]]',
     },
 )
 
@@ -1046,7 +1048,9 @@ class CampaignContent(TypedDict):
     lang: NotRequired[str]
     """`zh` or `en`."""
     type: str
-    """`voice`, `time`, `money`, `number` or `digits`."""
+    """`voice`, `text`, `template`, `time`, `money`, `number` or `digits`. A `template` is saved as
+    the `text` that it has now.
+    """
 
 
 class CampaignCounts(TypedDict):
@@ -2162,6 +2166,8 @@ class LimitsDocument(TypedDict):
     """Maximum new calls per second."""
     queue_max_len: NotRequired[int]
     """Maximum calls waiting for a line. Default: the node's `calls.queue_max_len`."""
+    speech_chars_per_min: NotRequired[int]
+    """Maximum characters synthesised per minute on each node. Default: the node's `speech.chars_per_min`."""
 
 
 class Link(TypedDict):
@@ -2421,6 +2427,45 @@ class MenuStepDocument(TypedDict):
     """Seconds to wait for a key after the prompt. Default: 5."""
     wrong_key: NotRequired[list[SayDocument]]
     """The message played after an invalid key."""
+
+
+class MessageTemplateDocument(TypedDict):
+    """A saved text. Notifications, batches and campaigns use it with the content type `template`."""
+    lang: NotRequired[Literal["zh", "en"]]
+    """`zh` or `en`. Default: `zh`."""
+    name: str
+    """The name."""
+    text: str
+    """The text to speak, at most 500 characters. `{name}` is replaced by that variable."""
+    title: NotRequired[str]
+    """A display name."""
+
+
+class MessageTemplateResource(TypedDict):
+    document: MessageTemplateDocument
+    key: str
+    """The resource's key in the collection."""
+    owner: str
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
+    secrets: dict[str, dict[str, Any]]
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
+    updatedAt: str
+    version: int
+    """Increases by one with each change. Also sent as the `ETag`."""
+
+
+class MessageTemplateResources(TypedDict):
+    nextCursor: NotRequired[str]
+    """The cursor for the next page. Absent on the last page."""
+    resources: list[MessageTemplateResource]
+
+
+class MessageTemplateWritten(TypedDict):
+    minted: NotRequired[list[dict[str, Any]]]
+    """Generated secrets. They are returned only once."""
+    resource: MessageTemplateResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class MintedApiKey(TypedDict):
@@ -2735,7 +2780,9 @@ class NoticeContent(TypedDict):
     content: Union[str, float]
     """`voice`: an audio file in the application's media library. `time`: `YYYY-MM-DD`,
     `YYYY-MM-DD HH:mm:ss` or `HH:mm`. `money`: an amount in yuan with at most 2 decimals. `number`:
-    a cardinal number. `digits`: digits and letters, read one by one.
+    a cardinal number. `digits`: digits and letters, read one by one. Additions: `text`: free text of
+    at most 500 characters, if the operator has configured text to speech. `template`: the name of a
+    message template.
     """
     lang: NotRequired[Lang]
     """Addition: the language of this item."""
@@ -2799,6 +2846,8 @@ NoticeRequest = TypedDict(
         "to": 'Union[str, float]',
         # Your own data, returned in the result callback. At most 4 KiB of UTF-8.
         "userdata": 'NotRequired[Union[str, float]]',
+        # Addition: a value for each `{name}` in the contents.
+        "variables": 'NotRequired[dict[str, Union[str, float]]]',
     },
 )
 
@@ -2944,6 +2993,43 @@ class PromptPack(TypedDict):
 class PromptPacks(TypedDict):
     """The active prompt packs."""
     promptPacks: list[PromptPack]
+    textToSpeech: bool
+    """Whether the operator has configured text to speech."""
+
+
+class PronunciationDocument(TypedDict):
+    """A substitution that is made in every `text` before it is synthesised."""
+    say_as: str
+    """What is read instead, such as characters that sound the same."""
+    text: str
+    """The word or phrase as it is written. Matching is case-sensitive, and the longest match wins."""
+
+
+class PronunciationResource(TypedDict):
+    document: PronunciationDocument
+    key: str
+    """The resource's key in the collection."""
+    owner: str
+    """The resource's manager: `console`, or `file:` followed by the `yunling apply` set name."""
+    secrets: dict[str, dict[str, Any]]
+    """The resource's secrets by field name. Equal fingerprints mean equal secrets."""
+    updatedAt: str
+    version: int
+    """Increases by one with each change. Also sent as the `ETag`."""
+
+
+class PronunciationResources(TypedDict):
+    nextCursor: NotRequired[str]
+    """The cursor for the next page. Absent on the last page."""
+    resources: list[PronunciationResource]
+
+
+class PronunciationWritten(TypedDict):
+    minted: NotRequired[list[dict[str, Any]]]
+    """Generated secrets. They are returned only once."""
+    resource: PronunciationResource
+    warnings: NotRequired[list[str]]
+    """Callback URLs that this server blocks. They do not prevent saving."""
 
 
 class Provider(TypedDict):
@@ -3293,10 +3379,12 @@ class SayDocument(TypedDict):
     """One item of a message, as in a notification's `contents`."""
     content: str
     """The value to speak, or for `voice` an audio file in the application's media library. `{name}` is replaced by that call variable."""
+    fallback: NotRequired[str]
+    """For `text`: the audio file to play if it is not synthesised in time. Default: a beep."""
     lang: NotRequired[Literal["zh", "en"]]
     """`zh` or `en`. Default: `zh`."""
     type: str
-    """`voice`, `time`, `money`, `number` or `digits`."""
+    """`voice`, `text`, `time`, `money`, `number` or `digits`."""
 
 
 class ScheduleDocument(TypedDict):
@@ -3454,6 +3542,16 @@ SpecialDaysDocument = TypedDict(
         "to": 'NotRequired[str]',
     },
 )
+
+
+class SpeechRequest(TypedDict):
+    """A text to speak."""
+    lang: NotRequired[SpeechLanguage]
+    """Default: `zh`."""
+    text: str
+    """At most 500 characters once the variables are filled in. `{name}` is replaced by that variable."""
+    variables: NotRequired[dict[str, str]]
+    """A value for each `{name}` in the text."""
 
 
 class StepDocument(TypedDict):
@@ -4276,7 +4374,7 @@ CdrOutcome = Literal["answered", "no_answer", "busy", "declined", "no_such_numbe
 
 
 # How a content is spoken.
-ContentType = Literal["voice", "time", "money", "number", "digits"]
+ContentType = Literal["voice", "time", "money", "number", "digits", "text", "template"]
 
 
 # An action on a conversation.
@@ -4344,6 +4442,10 @@ Scope = Literal["notices:send", "calls:dial", "calls:read", "numbers:read", "rec
 
 # The output format of a SIP trace.
 SipFormat = Literal["json", "ladder", "text", "pcap"]
+
+
+# The language of a text.
+SpeechLanguage = Literal["zh", "en"]
 
 
 # `delivered` for a 2xx response, `rejected` for any other response, `blocked` if `callbacks.allow`

@@ -382,6 +382,20 @@ export const ERROR_CODES: Record<string, ErrorCode | undefined> = {
     whatToDoZh: "在应用配置中填写 cdr_url",
     whatToDoEn: "Set the application's cdr_url",
   },
+  "13020": {
+    code: "speech_not_set_up",
+    zh: "平台未启用语音合成",
+    en: "Text to speech is not configured",
+    whatToDoZh: "请平台运营方设置 speech.url 或 speech.command，或改用语音文件",
+    whatToDoEn: "Ask the platform operator to set speech.url or speech.command, or use an audio file",
+  },
+  "13021": {
+    code: "text_rejected",
+    zh: "语音合成服务无法朗读该文本",
+    en: "The text-to-speech provider cannot speak this text",
+    whatToDoZh: "检查文本及其语言；若其他文本也失败，请联系平台运营方",
+    whatToDoEn: "Check the text and its language; if other texts fail too, contact the platform operator",
+  },
   "20001": {
     code: "caller_id_not_owned",
     zh: "from 不是该账号的号码",
@@ -494,6 +508,13 @@ export const ERROR_CODES: Record<string, ErrorCode | undefined> = {
     whatToDoZh: "待其完成后重试",
     whatToDoEn: "Wait for it to finish, then try again",
   },
+  "21020": {
+    code: "speech_at_limit",
+    zh: "账号的语音合成用量已达上限",
+    en: "The account's text-to-speech limit has been reached",
+    whatToDoZh: "按 Retry-After 稍后重试，或申请提高上限",
+    whatToDoEn: "Retry after the delay in Retry-After, or request a higher limit",
+  },
   "22001": {
     code: "not_bridged",
     zh: "双方尚未接通，不能加入第三方",
@@ -605,5 +626,12 @@ export const ERROR_CODES: Record<string, ErrorCode | undefined> = {
     en: "Recording storage is temporarily unavailable",
     whatToDoZh: "稍后重试",
     whatToDoEn: "Try again later",
+  },
+  "50020": {
+    code: "speech_unavailable",
+    zh: "语音合成服务故障或超时",
+    en: "The text-to-speech provider failed or timed out",
+    whatToDoZh: "稍后重试；平台运营方可运行 yunling doctor 检查",
+    whatToDoEn: "Try again later; the platform operator can check the provider with yunling doctor",
   },
 };

@@ -3066,6 +3066,110 @@ export class Operations {
   }
 
   /**
+   * List message templates
+   *
+   * A message template is a saved text with variables. Notifications, batches and campaigns use it with the content type `template`.
+   */
+  listMessageTemplates(
+    parameters?: {
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.MessageTemplateResource, t.MessageTemplateResources> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/message-templates`,
+      parameters,
+      options,
+    }, "resources");
+  }
+
+  /**
+   * Delete a message template
+   *
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
+   */
+  deleteMessageTemplate(
+    template: string,
+    parameters?: {
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
+      ifMatch?: number | string;
+    },
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "DELETE",
+      path: () => `/api/v1/message-templates/${part(template)}`,
+      parameters,
+      headers: { ifMatch: "if-match" },
+      options,
+    });
+  }
+
+  /**
+   * Get a message template
+   *
+   * A message template is a saved text with variables. Notifications, batches and campaigns use it with the content type `template`.
+   */
+  getMessageTemplate(
+    template: string,
+    options?: CallOptions,
+  ): Promise<t.MessageTemplateResource> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/message-templates/${part(template)}`,
+      options,
+    });
+  }
+
+  /**
+   * Create or update a message template
+   *
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
+   */
+  putMessageTemplate(
+    template: string,
+    body: t.MessageTemplateDocument,
+    parameters?: {
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
+      ifMatch?: number | string;
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
+      ifNoneMatch?: "*";
+      /** Returns the planned changes without applying them. */
+      plan?: boolean;
+    },
+    options?: CallOptions,
+  ): Promise<t.MessageTemplateWritten | t.ResourceChanges> {
+    return this.#transport.json({
+      method: "PUT",
+      path: () => `/api/v1/message-templates/${part(template)}`,
+      json: body,
+      parameters,
+      headers: { ifMatch: "if-match", ifNoneMatch: "if-none-match" },
+      options,
+    });
+  }
+
+  /**
+   * Detach a message template from its file set
+   *
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
+   */
+  detachMessageTemplate(
+    template: string,
+    options?: CallOptions,
+  ): Promise<t.MessageTemplateResource> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/message-templates/${part(template)}/detach`,
+      options,
+    });
+  }
+
+  /**
    * Reset an operator's two-factor authentication
    *
    * Use this when an operator has lost their authenticator; operators belong to no account that
@@ -3155,6 +3259,110 @@ export class Operations {
       path: () => `/api/v1/prompt-packs`,
       options,
     }, "promptPacks");
+  }
+
+  /**
+   * List pronunciations
+   *
+   * A pronunciation replaces a word in every text before it is synthesised. Its key is the word, percent-encoded in paths.
+   */
+  listPronunciations(
+    parameters?: {
+      /** The page size, 1 to 500. */
+      limit?: number;
+      /** The `nextCursor` of the previous page. */
+      cursor?: string;
+    },
+    options?: CallOptions,
+  ): Pages<t.PronunciationResource, t.PronunciationResources> {
+    return this.#transport.pages({
+      method: "GET",
+      path: () => `/api/v1/pronunciations`,
+      parameters,
+      options,
+    }, "resources");
+  }
+
+  /**
+   * Delete a pronunciation
+   *
+   * Deletes the resource and its child resources. Fails with `resource_in_use` if other resources refer to it. Fails with `conflict` if a `yunling apply` file set manages it; detach it first.
+   */
+  deletePronunciation(
+    word: string,
+    parameters?: {
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
+      ifMatch?: number | string;
+    },
+    options?: CallOptions,
+  ): Promise<void> {
+    return this.#transport.json({
+      method: "DELETE",
+      path: () => `/api/v1/pronunciations/${part(word)}`,
+      parameters,
+      headers: { ifMatch: "if-match" },
+      options,
+    });
+  }
+
+  /**
+   * Get a pronunciation
+   *
+   * A pronunciation replaces a word in every text before it is synthesised. Its key is the word, percent-encoded in paths.
+   */
+  getPronunciation(
+    word: string,
+    options?: CallOptions,
+  ): Promise<t.PronunciationResource> {
+    return this.#transport.json({
+      method: "GET",
+      path: () => `/api/v1/pronunciations/${part(word)}`,
+      options,
+    });
+  }
+
+  /**
+   * Create or update a pronunciation
+   *
+   * Creates or replaces the named document. Repeating the request has no effect. The resource keeps its manager: the next `yunling apply` of its file performs a three-way merge, keeps changes made here and reports fields changed on both sides as conflicts. Secrets that are omitted, or sent back as returned, are unchanged. With `application/yaml`, send a `yunling apply` file that contains only this resource. Use `plan=true` to preview the changes without applying them.
+   */
+  putPronunciation(
+    word: string,
+    body: t.PronunciationDocument,
+    parameters?: {
+      /** The expected `ETag`, or `*`. A mismatch fails with `conflict`. */
+      ifMatch?: number | string;
+      /** Send `*` to create only. An existing name fails with `already_exists`. */
+      ifNoneMatch?: "*";
+      /** Returns the planned changes without applying them. */
+      plan?: boolean;
+    },
+    options?: CallOptions,
+  ): Promise<t.PronunciationWritten | t.ResourceChanges> {
+    return this.#transport.json({
+      method: "PUT",
+      path: () => `/api/v1/pronunciations/${part(word)}`,
+      json: body,
+      parameters,
+      headers: { ifMatch: "if-match", ifNoneMatch: "if-none-match" },
+      options,
+    });
+  }
+
+  /**
+   * Detach a pronunciation from its file set
+   *
+   * The console then manages the resource, and the file set's `--prune` ignores it. Applying a file that still contains the resource attaches it again.
+   */
+  detachPronunciation(
+    word: string,
+    options?: CallOptions,
+  ): Promise<t.PronunciationResource> {
+    return this.#transport.json({
+      method: "POST",
+      path: () => `/api/v1/pronunciations/${part(word)}/detach`,
+      options,
+    });
   }
 
   /**
@@ -3791,6 +3999,26 @@ export class Operations {
       method: "GET",
       path: () => `/api/v1/sign-in-options`,
       anonymous: true,
+      options,
+    });
+  }
+
+  /**
+   * Synthesise a text
+   *
+   * Returns a WAV file of the text as callees hear it, with the account's pronunciations applied.
+   * To keep it, upload it as an audio file. It counts towards the account's text-to-speech limit.
+   * Fails with `speech_not_set_up` if the operator has not configured a provider. Requires the
+   * `media:write` scope.
+   */
+  previewSpeech(
+    body: t.SpeechRequest,
+    options?: CallOptions,
+  ): Promise<Response> {
+    return this.#transport.file({
+      method: "POST",
+      path: () => `/api/v1/speech`,
+      json: body,
       options,
     });
   }

@@ -576,6 +576,8 @@ export interface BatchNoticeRequest {
   to: string | number;
   /** Your own data, returned in every result callback. At most 4 KiB of UTF-8. */
   userdata?: string | number;
+  /** Addition: a value for each `{name}` in the contents. */
+  variables?: Record<string, string | number>;
 }
 
 /** A page of batches. */
@@ -1084,7 +1086,10 @@ export interface CampaignContent {
   content: string;
   /** `zh` or `en`. */
   lang?: string;
-  /** `voice`, `time`, `money`, `number` or `digits`. */
+  /**
+   * `voice`, `text`, `template`, `time`, `money`, `number` or `digits`. A `template` is saved as
+   * the `text` that it has now.
+   */
   type: string;
 }
 
@@ -1587,7 +1592,7 @@ export interface ConfigStatus {
 }
 
 /** How a content is spoken. */
-export type ContentType = "voice" | "time" | "money" | "number" | "digits";
+export type ContentType = "voice" | "time" | "money" | "number" | "digits" | "text" | "template";
 
 /** A conversation with its events. */
 export interface Conversation {
@@ -2273,6 +2278,8 @@ export interface LimitsDocument {
   max_cps?: number;
   /** Maximum calls waiting for a line. Default: the node's `calls.queue_max_len`. */
   queue_max_len?: number;
+  /** Maximum characters synthesised per minute on each node. Default: the node's `speech.chars_per_min`. */
+  speech_chars_per_min?: number;
 }
 
 /** Details of an invitation or password reset link. */
@@ -2542,6 +2549,51 @@ export interface MenuStepDocument {
 
 /** The direction of a message. */
 export type MessageDirection = "sent" | "received";
+
+/** A saved text. Notifications, batches and campaigns use it with the content type `template`. */
+export interface MessageTemplateDocument {
+  /** `zh` or `en`. Default: `zh`. */
+  lang?: "zh" | "en";
+  /** The name. */
+  name: string;
+  /** The text to speak, at most 500 characters. `{name}` is replaced by that variable. */
+  text: string;
+  /** A display name. */
+  title?: string;
+}
+
+export interface MessageTemplateResource {
+  document: MessageTemplateDocument;
+  /** The resource's key in the collection. */
+  key: string;
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
+  owner: string;
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
+  secrets: Record<string, {
+    fingerprint: string;
+    set: boolean;
+  }>;
+  updatedAt: string;
+  /** Increases by one with each change. Also sent as the `ETag`. */
+  version: number;
+}
+
+export interface MessageTemplateResources {
+  /** The cursor for the next page. Absent on the last page. */
+  nextCursor?: string;
+  resources: MessageTemplateResource[];
+}
+
+export interface MessageTemplateWritten {
+  /** Generated secrets. They are returned only once. */
+  minted?: Array<{
+    name: string;
+    secret: string;
+  }>;
+  resource: MessageTemplateResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
+}
 
 /** A newly created API key. */
 export interface MintedApiKey {
@@ -2874,7 +2926,9 @@ export interface NoticeContent {
   /**
    * `voice`: an audio file in the application's media library. `time`: `YYYY-MM-DD`,
    * `YYYY-MM-DD HH:mm:ss` or `HH:mm`. `money`: an amount in yuan with at most 2 decimals. `number`:
-   * a cardinal number. `digits`: digits and letters, read one by one.
+   * a cardinal number. `digits`: digits and letters, read one by one. Additions: `text`: free text of
+   * at most 500 characters, if the operator has configured text to speech. `template`: the name of a
+   * message template.
    */
   content: string | number;
   /** Addition: the language of this item. */
@@ -2939,6 +2993,8 @@ export interface NoticeRequest {
   to: string | number;
   /** Your own data, returned in the result callback. At most 4 KiB of UTF-8. */
   userdata?: string | number;
+  /** Addition: a value for each `{name}` in the contents. */
+  variables?: Record<string, string | number>;
 }
 
 /** A time range on given days of the week. */
@@ -3082,6 +3138,49 @@ export interface PromptPack {
 /** The active prompt packs. */
 export interface PromptPacks {
   promptPacks: PromptPack[];
+  /** Whether the operator has configured text to speech. */
+  textToSpeech: boolean;
+}
+
+/** A substitution that is made in every `text` before it is synthesised. */
+export interface PronunciationDocument {
+  /** What is read instead, such as characters that sound the same. */
+  say_as: string;
+  /** The word or phrase as it is written. Matching is case-sensitive, and the longest match wins. */
+  text: string;
+}
+
+export interface PronunciationResource {
+  document: PronunciationDocument;
+  /** The resource's key in the collection. */
+  key: string;
+  /** The resource's manager: `console`, or `file:` followed by the `yunling apply` set name. */
+  owner: string;
+  /** The resource's secrets by field name. Equal fingerprints mean equal secrets. */
+  secrets: Record<string, {
+    fingerprint: string;
+    set: boolean;
+  }>;
+  updatedAt: string;
+  /** Increases by one with each change. Also sent as the `ETag`. */
+  version: number;
+}
+
+export interface PronunciationResources {
+  /** The cursor for the next page. Absent on the last page. */
+  nextCursor?: string;
+  resources: PronunciationResource[];
+}
+
+export interface PronunciationWritten {
+  /** Generated secrets. They are returned only once. */
+  minted?: Array<{
+    name: string;
+    secret: string;
+  }>;
+  resource: PronunciationResource;
+  /** Callback URLs that this server blocks. They do not prevent saving. */
+  warnings?: string[];
 }
 
 /** A single sign-on provider. */
@@ -3462,9 +3561,11 @@ export interface RouteWritten {
 export interface SayDocument {
   /** The value to speak, or for `voice` an audio file in the application's media library. `{name}` is replaced by that call variable. */
   content: string;
+  /** For `text`: the audio file to play if it is not synthesised in time. Default: a beep. */
+  fallback?: string;
   /** `zh` or `en`. Default: `zh`. */
   lang?: "zh" | "en";
-  /** `voice`, `time`, `money`, `number` or `digits`. */
+  /** `voice`, `text`, `time`, `money`, `number` or `digits`. */
   type: string;
 }
 
@@ -3635,6 +3736,19 @@ export interface SpecialDaysDocument {
   title?: string;
   /** The last date. Default: the first date. */
   to?: string;
+}
+
+/** The language of a text. */
+export type SpeechLanguage = "zh" | "en";
+
+/** A text to speak. */
+export interface SpeechRequest {
+  /** Default: `zh`. */
+  lang?: SpeechLanguage;
+  /** At most 500 characters once the variables are filled in. `{name}` is replaced by that variable. */
+  text: string;
+  /** A value for each `{name}` in the text. */
+  variables?: Record<string, string>;
 }
 
 /** A step. Set exactly one field. */
