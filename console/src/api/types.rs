@@ -2406,7 +2406,7 @@ pub struct ConversationRecord {
     #[serde(rename = "recordingUrl")]
     pub recording_url: String,
     /// `waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way` (on
-    /// another node) or `ended`.
+    /// an unreachable node) or `ended`.
     pub state: String,
     /// The events so far, in order.
     pub timeline: Vec<ConversationTimelineEntry>,

@@ -1609,7 +1609,7 @@ class ConversationRecord(TypedDict):
     """A new link to the recording, once it is ready."""
     state: str
     """`waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way` (on
-    another node) or `ended`.
+    an unreachable node) or `ended`.
     """
     timeline: list[ConversationTimelineEntry]
     """The events so far, in order."""

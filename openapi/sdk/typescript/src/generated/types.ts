@@ -1696,7 +1696,7 @@ export interface ConversationRecord {
   recordingUrl: string;
   /**
    * `waiting`, `calling_caller`, `calling_callee`, `connected`, `adding`, `ending`, `under_way` (on
-   * another node) or `ended`.
+   * an unreachable node) or `ended`.
    */
   state: string;
   /** The events so far, in order. */
