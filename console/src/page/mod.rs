@@ -108,13 +108,6 @@ fn entries() -> Vec<(&'static str, Vec<Entry>)> {
                 entry("/batches", "queue", t("批量通知", "Batches"), "calls:read"),
                 entry("/do-not-call", "block", t("免打扰名单", "Do not call"), "calls:read"),
                 entry("/media", "media", t("语音文件", "Audio files"), "media:read"),
-                entry(
-                    "/message-templates",
-                    "docs",
-                    t("播报模板", "Message templates"),
-                    "settings:read",
-                ),
-                entry("/pronunciations", "list", t("读音纠正", "Pronunciations"), "settings:read"),
             ],
         ),
         (

@@ -18,6 +18,7 @@ export default async ({ api, application, open, signIn, until, picture }) => {
     assert.equal(lastText(), text);
   };
 
+  await page.goto("/media");
   await page.getByRole("link", { name: "读音纠正" }).click();
   await page.getByRole("link", { name: "新建" }).first().click();
   await field("text").fill("单先生");
@@ -25,7 +26,7 @@ export default async ({ api, application, open, signIn, until, picture }) => {
   await submit();
   await page.getByRole("heading", { name: "单先生" }).waitFor();
 
-  await page.getByRole("link", { name: "语音文件" }).click();
+  await page.getByRole("link", { name: "语音文件" }).first().click();
   await press("语音合成");
   await field("text").fill("欢迎致电，营业时间为9:00-18:00。");
   await hears("欢迎致电，营业时间为九点整到十八点整。");
@@ -64,7 +65,7 @@ export default async ({ api, application, open, signIn, until, picture }) => {
     await field(`variables.${name}`).fill(value);
   }
   await submit();
-  await until("the call is answered", async () => (await api("/api/v1/calls")).calls[0]?.inputkey === "1");
+  await until("the call is answered", async () => (await api("/api/v1/calls")).calls[0]?.inputKey === "1");
   assert.equal(lastText(), "张三您好，尾号八零零一的账单为两元。");
   await picture(page, "speech-notice");
 

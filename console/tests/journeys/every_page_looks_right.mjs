@@ -31,7 +31,7 @@ export default async ({ account, application, api, owner, operator, open, signIn
   await details.locator(".summary dd", { hasText: /^demo$/i }).waitFor();
   await details.context().close();
 
-  const stories = [`/conversations/${requestid}`, story, `${story}?tab=sip`, `${story}?tab=callbacks`, "/me", "/flows/hotline", "/batches/~new"];
+  const stories = [`/conversations/${requestid}`, story, `${story}?tab=sip`, `${story}?tab=callbacks`, "/me", "/flows/hotline", "/batches/~new", "/message-templates/~new"];
   const visits = VIEWS.flatMap((view) => [[view, owner, stories], [view, operator, []]]);
   for (const [view, who, others] of visits) {
     const page = await open(view);

@@ -178,7 +178,8 @@ const everyForm = async ({ url, api, application, operator, open, signIn, pictur
     steps: {
       hello: { play: { say: SAY, next: "menu" } },
       menu: { menu: { say: SHORT, keys: { 1: "code", 2: "wait" }, wrong_key: SHORT, otherwise: "bye" } },
-      code: { collect: { say: SHORT, keep_as: "code", next: "sort", otherwise: "bye" } },
+      code: { collect: { say: SHORT, keep_as: "code", next: "sort", otherwise: "bot" } },
+      bot: { stream: { url: `${url.replace("http", "ws")}/bot`, parameters: { lang: "zh", line: "1" }, next: ["wait", "mail"], otherwise: "bye" } },
       sort: { choose: { by: "code", cases: { "1*": "ask", "2*": "wait" }, otherwise: "bye" } },
       ask: { ask: { url: `${url}/dev/inbox/ask`, next: ["wait", "mail"], otherwise: "bye" } },
       wait: { queue: { queue: "rows", skills } },

@@ -164,7 +164,8 @@ async fn flows_and_queues_speak_texts_or_their_fallbacks() {
         "slow": { "play": { "say": [or(&format!("{HANGS}{{caller}}"), GOODBYE.name)], "next": "wait" } },
         "wait": { "queue": { "queue": "support" } },
     });
-    let announcement = json!({ "after_s": 1, "say": [text("李四排第{position}位")] });
+    let announcement =
+        json!({ "after_s": 1, "every_s": 10, "say": [text("李四排第{position}位")] });
     let account = json!({
         "flows": [flow(steps)], "queues": [queue(json!({ "announcements": [announcement] }))],
     });

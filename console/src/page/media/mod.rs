@@ -28,8 +28,15 @@ pub fn page() -> AnyView {
         "用于语音通知、外呼任务和队列的语音文件。",
         "Audio for voice notifications, campaigns and queues.",
     );
+    let speech = session::may("settings:read").then(|| {
+        view! {
+            {link("/message-templates", "list", t("播报模板", "Message templates"))}
+            {link("/pronunciations", "settings", t("读音纠正", "Pronunciations"))}
+        }
+    });
+    let links = view! { {speech}{link("/media-documents", "docs", "YAML")} };
     view! {
-        {head(t("语音文件", "Audio files"), about, link("/media-documents", "docs", "YAML"))}
+        {head(t("语音文件", "Audio files"), about, links.into_any())}
         {applications.show(|found| {
             let named: Vec<(String, String)> = found.resources.into_iter().map(|one| {
                 let name = one.document.name.filter(|name| !name.is_empty());

@@ -101,7 +101,7 @@ pub(super) fn words(schema: &str) -> &'static [Word] {
                     w("content", "内容", "Content").how(How::Audio),
                     w("lang", "语言", "Language").how(LANGUAGES),
                     w("fallback", "备用语音文件", "Fallback audio")
-                        .hint("合成失败或超时时播放。", "Played if synthesis fails or is too slow.")
+                        .hint("合成失败或超时后播放。", "Played if synthesis fails or is too slow.")
                         .how(How::Fallback),
                 ]
             }
