@@ -179,7 +179,8 @@ async fn the_api_takes_a_waiting_caller_to_a_bot_and_back() {
     let (caller, talk) = call_in(world, 0).await;
     caller.has_heard(MUSIC.hz).await;
     let streams = format!("conversations/{}/streams", talk.sid);
-    let not_a_socket = world.customer.url("/").replace("http", "ws");
+    let http = Customer::start().await;
+    let not_a_socket = http.url("/").replace("http", "ws");
     for url in ["https://bot.example.com", &not_a_socket] {
         let refused = post(world, &streams, json!({ "url": url })).await;
         assert_eq!(refused.status, 400, "{refused:?}");

@@ -15,6 +15,7 @@ use super::timeline::read_story;
 use crate::auth::{Dial, Granted, Scope};
 use crate::config::documents::StreamUrl;
 use crate::ports::{Command, CommandError, StreamRefusal, StreamRequest};
+use crate::requests::idempotency::{Idempotency, Once, Repeatable};
 use crate::{App, AppError};
 
 /// Connects a stream, and returns its ID.
@@ -28,10 +29,15 @@ pub async fn start(
     conversation: &ConversationId,
     params: Params<'_>,
     max_s: Option<u32>,
-) -> Result<String, AppError> {
+    idempotency: Option<Idempotency>,
+) -> Result<Once<String>, AppError> {
     // A stream reveals as much as a recording.
     require(caller, Scope::ReadRecordings)?;
     find(app, caller, conversation).await?;
+    let repeatable = Repeatable::new(app, caller, "startMediaStream", idempotency);
+    if let Some(earlier) = repeatable.earlier().await? {
+        return Ok(earlier);
+    }
     let url = params.required("url", 2_048)?.parse::<StreamUrl>();
     let url = url.map_err(|why| AppError::field(BAD_PARAMETER, "url", why))?;
     let spec = StreamSpec {
@@ -60,7 +66,7 @@ pub async fn start(
         .await?;
     let request = StreamRequest { id: id.clone(), spec, max_s: max_s.unwrap_or(MAX_S), otherwise };
     send(app, caller, conversation, Command::StartStream(Box::new(request))).await?;
-    Ok(id)
+    repeatable.remember(id).await
 }
 
 /// Ends a stream. `params` are those of a handover.

@@ -15,6 +15,8 @@ use yunling_domain::centre::operation::Params;
 use crate::api::admin::Problem;
 use crate::api::admin::body::JsonBody;
 use crate::api::admin::caller::Caller;
+use crate::api::admin::once::{OnceAnswer, keyed};
+use crate::api::idempotency_key::IdempotencyKey;
 use crate::api::tags::Tags;
 
 /// A WebSocket server that speaks the Twilio Media Streams protocol.
@@ -106,12 +108,16 @@ impl StreamsApi {
         /// The conversation ID.
         #[oai(name = "conversationId")]
         conversation: Path<String>,
+        /// Repeating a request with the same key returns the first result.
+        #[oai(name = "Idempotency-Key")]
+        idempotency_key: IdempotencyKey,
         body: JsonBody<NewMediaStream>,
-    ) -> Result<Started, Problem> {
+    ) -> Result<OnceAnswer<Started>, Problem> {
+        let key = keyed(&idempotency_key, &conversation.0, &body.0)?;
         let (id, fields) = (ConversationId::new(conversation.0), super::fields(&body.0));
-        let stream_sid =
-            streams::start(&app, &caller.0, &id, Params(&fields), body.0.max_s).await?;
-        Ok(Started::Created(Json(MediaStream { stream_sid })))
+        let started =
+            streams::start(&app, &caller.0, &id, Params(&fields), body.0.max_s, key).await?;
+        Ok(OnceAnswer::of(started, |stream_sid| Started::Created(Json(MediaStream { stream_sid }))))
     }
 
     /// Stop a media stream
