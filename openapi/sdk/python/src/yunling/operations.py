@@ -1985,6 +1985,8 @@ class Operations:
         self,
         conversation_id: str,
         body: t.NewMediaStream,
+        *,
+        idempotency_key: str | None = None,
     ) -> t.MediaStream:
         """Start a media stream
 
@@ -1993,11 +1995,16 @@ class Operations:
         centre call, and takes the customer out of their flow, queue or conversation with an agent. A
         conversation has at most 4 streams. Requires the `calls:dial`, `calls:read` and `recordings:read`
         scopes.
+
+        :param idempotency_key: Repeated with the same key, even by another process, it
+            creates nothing twice. One is made up where none is given.
         """
         return self._transport.json(
             "POST",
             f"/api/v1/conversations/{part(conversation_id)}/streams",
             json=body,
+            creates=True,
+            idempotency_key=idempotency_key,
         )
 
     def stop_media_stream(

@@ -2208,12 +2208,13 @@ export class Operations {
   startMediaStream(
     conversationId: string,
     body: t.NewMediaStream,
-    options?: CallOptions,
+    options?: CreateOptions,
   ): Promise<t.MediaStream> {
     return this.#transport.json({
       method: "POST",
       path: () => `/api/v1/conversations/${part(conversationId)}/streams`,
       json: body,
+      creates: true,
       options,
     });
   }
