@@ -20,7 +20,7 @@ pub enum Urgency {
     Notice,
     /// A batch or campaign.
     Bulk,
-    /// Nobody: a fixed prompt of a flow or queue.
+    /// A fixed prompt of a flow or queue, before any call needs it.
     Ahead,
 }
 

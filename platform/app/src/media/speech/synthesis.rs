@@ -27,7 +27,7 @@ pub struct Synthesis {
     /// Fixed prompts have their own cache, so that a campaign cannot evict them.
     prompts: MediaCache,
     recent: MediaCache,
-    /// Bounded by those who wait: a text that nobody waits for leaves the queue.
+    /// Bounded by the waiting calls: a text leaves the queue with its last one.
     pending: Mutex<HashMap<Arc<str>, watch::Sender<Outcome>>>,
     limits: Limits,
 }
