@@ -39,6 +39,11 @@ fn look(registry: &Registry, schema: &MetaSchemaRef, value: &Value, path: &str) 
         let mut values = values.iter().enumerate();
         return values.find_map(|(n, value)| look(registry, items, value, &format!("{path}[{n}]")));
     }
+    if let (Some(values), Value::Object(map)) = (&schema.additional_properties, value) {
+        let mut entries = map.iter();
+        return entries
+            .find_map(|(name, value)| look(registry, values, value, &format!("{path}.{name}")));
+    }
     let in_parts = schema.all_of.iter().find_map(|part| look(registry, part, value, path));
     in_parts.or_else(|| {
         schema.properties.iter().find_map(|(name, property)| {
@@ -139,5 +144,17 @@ mod tests {
             });
             assert_eq!(find::<Cart>(&body), expected, "{body}");
         }
+    }
+
+    #[test]
+    fn a_value_of_a_map_is_named_by_its_key() {
+        #[derive(Object)]
+        struct Call {
+            /// Described, as in the API.
+            variables: Option<std::collections::BTreeMap<String, String>>,
+        }
+        let found = find::<Call>(&json!({ "variables": { "name": "a", "order": { "id": 1 } } }));
+        let field = "variables.order".to_owned();
+        assert_eq!(found, Some(Misfit { field, expected: "a string".to_owned() }));
     }
 }
