@@ -1,5 +1,5 @@
-//! Session timers (RFC 4028) against a real peer. A second of theirs is 20 ms here, so that the
-//! least interval of 90 s takes 1.8.
+//! Session timers (RFC 4028) against a real peer. Their seconds are shortened, so that the
+//! least interval of 90 s passes within a test.
 
 use std::time::Duration;
 
@@ -17,11 +17,14 @@ const SDP: &str = "Content-Type: application/sdp\n";
 const ITS_BYE: [Step; 2] = [Send("BYE", 9, ""), RecvStatus(200)];
 const ITS_END: [&str; 2] = ["Answered PCMA 20 keys", "Ended RemoteBye"];
 
+/// With this second we refresh after 3.6 s, and the refresh has as long to succeed.
+const SECOND_MS: u64 = 80;
+
 /// Goes through a call that the carrier, or the session's end, ends.
-async fn session(steps: &[Step], expected: &[&str], adapt: fn(Peer) -> Peer) {
+async fn session(second_ms: u64, steps: &[Step], expected: &[&str], adapt: fn(Peer) -> Peer) {
     let carrier = Carrier::start(steps).await;
     let mut config = config();
-    config.timers.second = Duration::from_millis(20);
+    config.timers.second = Duration::from_millis(second_ms);
     let rig = Rig::with(config).await;
     rig.dial(adapt(peer(carrier.port)));
     rig.until("Ended").await;
@@ -50,7 +53,7 @@ async fn we_refresh_by_update() {
         &ITS_BYE[..],
     ]
     .concat();
-    session(&steps, &ITS_END, |peer| peer).await;
+    session(SECOND_MS, &steps, &ITS_END, |peer| peer).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -75,7 +78,7 @@ async fn we_refresh_by_re_invite_and_change_nothing() {
         &ITS_BYE[..],
     ]
     .concat();
-    session(&steps, &ITS_END, |peer| peer).await;
+    session(SECOND_MS, &steps, &ITS_END, |peer| peer).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -105,7 +108,7 @@ async fn a_refresh_survives_a_challenge_and_a_larger_interval() {
         &ITS_BYE[..],
     ]
     .concat();
-    session(&steps, &ITS_END, |peer| Peer {
+    session(SECOND_MS, &steps, &ITS_END, |peer| Peer {
         session_timer: SessionTimer::Offered { interval_s: 90, min_s: 90, refresher: None },
         ..with_password(peer)
     })
@@ -117,15 +120,17 @@ async fn a_peer_that_refreshes_is_answered_and_one_that_stops_is_ended() {
     let agreed = "Session-Expires: 90;refresher=uac.*Require: timer";
     let offer = "v=0\no=- 1 1 IN IP4 [local_ip]\ns=-\nc=IN IP4 [local_ip]\nt=0 0\n\
         m=audio [media_port] RTP/AVP 8";
+    // The session expires after 7.8 s: later than one pause, sooner than both.
     session(
+        130,
         &[
             Recv("INVITE"),
             AnswerBoth("200 OK", PEER_REFRESHES, AUDIO),
             Recv("ACK"),
-            Pause(900),
+            Pause(4_200),
             Send("UPDATE", 1, "Supported: timer\nSession-Expires: 90;refresher=uac\n"),
             CheckStatus(200, agreed),
-            Pause(900),
+            Pause(4_200),
             SendBody(
                 "INVITE",
                 2,
@@ -151,6 +156,7 @@ async fn a_peer_that_refreshes_is_answered_and_one_that_stops_is_ended() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_peer_that_lost_the_call_is_ended() {
     session(
+        SECOND_MS,
         &[
             Recv("INVITE"),
             AnswerBoth("200 OK", WE_REFRESH, AUDIO),
@@ -187,5 +193,6 @@ async fn a_timer_that_is_off_is_answered_all_the_same() {
         &ITS_BYE[..],
     ]
     .concat();
-    session(&steps, &ITS_END, |peer| Peer { session_timer: SessionTimer::Off, ..peer }).await;
+    // The pause outlasts the whole interval of 1.8 s.
+    session(20, &steps, &ITS_END, |peer| Peer { session_timer: SessionTimer::Off, ..peer }).await;
 }
