@@ -9,6 +9,8 @@ use yunling_switch_contract::HangUpWhy;
 
 const ANSWERED: [Step; 3] = [Recv("INVITE"), AnswerSdp("200 OK", AUDIO), Recv("ACK")];
 const OUR_BYE: [Step; 2] = [Recv("BYE"), Answer("200 OK", "")];
+/// A play that outlasts the peer's requests, even if sipp stalls.
+const SCRIPT_MS: u32 = 5_000;
 
 /// Plays so long from the answer on, and hangs up when a line comes.
 async fn talk(steps: &[Step], play_ms: u32, until: &str, expected: &[&str]) {
@@ -65,7 +67,7 @@ async fn a_re_invite_in_mid_play_changes_the_codec_and_the_play_goes_on() {
     .concat();
     talk(
         &steps,
-        1_000,
+        SCRIPT_MS,
         "PlayFinished",
         &["Answered PCMA 20 keys", "PlayMark 1 1", "PlayFinished 1 Completed", "Ended LocalBye"],
     )
@@ -99,7 +101,7 @@ async fn hold_and_retrieval_an_empty_re_invite_and_an_update_are_answered() {
     .concat();
     talk(
         &steps,
-        1_500,
+        SCRIPT_MS,
         "PlayFinished",
         &["Answered PCMA 20 keys", "PlayMark 1 1", "PlayFinished 1 Completed", "Ended LocalBye"],
     )
@@ -163,7 +165,7 @@ async fn what_does_not_belong_is_refused_and_the_call_goes_on() {
     .concat();
     talk(
         &steps,
-        800,
+        SCRIPT_MS,
         "PlayFinished",
         &["Answered PCMA 20 keys", "PlayMark 1 1", "PlayFinished 1 Completed", "Ended LocalBye"],
     )
