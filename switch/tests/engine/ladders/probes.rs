@@ -1,6 +1,7 @@
 //! Asking trunks for signs of life.
 
 use std::net::UdpSocket;
+use std::time::Duration;
 
 use yunling_switch_contract::TrunkEventKind;
 
@@ -25,7 +26,10 @@ async fn any_answer_is_a_sign_of_life_but_408_and_503() {
         Answer("404 Not Found", ""),
     ])
     .await;
-    let rig = Rig::with(hasty()).await;
+    let mut patient = hasty();
+    // A probe times out after 16 T1, and none may do so here.
+    patient.timers.t1 = Duration::from_millis(500);
+    let rig = Rig::with(patient).await;
     rig.keep(&[probed(peer(carrier.port))]);
     rig.until_trunk("sipp", "Alive 404", 1).await;
     carrier.assert_content().await;
