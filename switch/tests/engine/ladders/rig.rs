@@ -114,12 +114,7 @@ pub(crate) struct Rig {
 
 /// Short enough for a test, long enough for a loaded machine.
 pub(crate) fn timers() -> Timers {
-    Timers {
-        t1: Duration::from_millis(200),
-        farewell: Duration::from_millis(1_500),
-        reap: Duration::from_millis(2_500),
-        ..Timers::default()
-    }
+    Timers { t1: Duration::from_millis(200), ..Timers::default() }
 }
 
 pub(crate) fn listen(transport: Transport, address: &str) -> SipListen {
