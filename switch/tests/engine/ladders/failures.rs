@@ -103,7 +103,8 @@ async fn an_answer_without_a_common_codec_is_ended_with_bye() {
 async fn no_reply_at_all_ends_with_timer_b() {
     let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
     let mut quick = config();
-    quick.timers.t1 = Duration::from_millis(20);
+    // The sixth INVITE is due after 3.9 s, and timer B after 8 s.
+    quick.timers.t1 = Duration::from_millis(125);
     let rig = Rig::with(quick).await;
     rig.dial(peer(silent.local_addr().unwrap().port()));
     rig.until("Ended").await;
