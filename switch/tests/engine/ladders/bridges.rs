@@ -7,7 +7,7 @@ use yunling_switch_contract::{
 };
 
 use super::phone::{PCMA, PCMU, Phone};
-use super::rig::{Rig, peer};
+use super::rig::{Rig, peer, wait_for};
 
 /// Silence in A-law.
 const SILENCE: u8 = 0xD5;
@@ -153,7 +153,7 @@ async fn a_recording_is_told_of_when_it_is_whole_or_cannot_be() {
     while began.elapsed() < Duration::from_millis(200) {
         other.is_heard_by(&one, (PCMA, 1), (PCMA, 1));
     }
-    assert!(folder.path().join("2.wav.part").exists());
+    wait_for(|| folder.path().join("2.wav.part").exists().then_some(()));
     let leg = caller();
     rig.switch
         .send(Command::StopRecording { owner: Owner(7), leg, recording: RecordingId(2) })
