@@ -122,7 +122,7 @@ async fn every_answer_is_understood_and_kept() {
             None,
             soon,
         ),
-        failed(Answer::Hang, None, "no response within 500 ms", None, soon),
+        failed(Answer::Hang, None, "no response within 1500 ms", None, soon),
         failed(Answer::Reset, None, "the connection broke", None, (1_000, 1_100)),
         failed(
             Answer::Status(429, "retry-after: 120\r\n", ""),
@@ -140,8 +140,13 @@ async fn every_answer_is_understood_and_kept() {
         ),
     ];
     let world = World::open().await;
-    let deliveries = world.start();
     for (n, case) in cases.into_iter().enumerate() {
+        let mut settings = World::settings();
+        // Only the answers that never end are to meet the timeout.
+        if matches!(case.answer, Answer::Hang | Answer::SlowDrip) {
+            settings.callbacks.timeout_ms = 1_500;
+        }
+        let deliveries = world.start_with(&settings);
         let what = format!("{:?}", case.answer);
         let receiver = Receiver::start(case.answer).await;
         let id = n.to_string();
@@ -167,9 +172,9 @@ async fn every_answer_is_understood_and_kept() {
             assert!((least..=greatest).contains(&wait_ms), "{what}: {wait_ms}");
         }
         assert_eq!(receiver.count(), 1, "{what}");
+        deliveries.stop().await;
     }
     assert_eq!(elsewhere.count(), 0, "no redirect was followed");
-    deliveries.stop().await;
 }
 
 #[tokio::test]

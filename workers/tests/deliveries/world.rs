@@ -164,11 +164,11 @@ impl World {
         Self { app, clock, poked, _folder: folder }
     }
 
-    /// Loopback is open, a receiver has 500 ms, and the outbox is looked at all the time.
+    /// Loopback is open, and the outbox is looked at all the time. The timeout stays long: it runs
+    /// in real time, and the standing clock would never bring the retry.
     pub(crate) fn settings() -> DeliverySettings {
         let callbacks = Callbacks {
             allow: vec![yunling_app::config::yaml::Parsed("127.0.0.0/8".parse().unwrap())],
-            timeout_ms: 500,
             ..Callbacks::default()
         };
         DeliverySettings { callbacks, sweep_ms: 20, finish_ms: 0 }
