@@ -28,9 +28,10 @@ const DATABASE_UNAVAILABLE: &str = "50002";
 /// Whoever asks while the database is away is answered within this time.
 const ANSWER_WITHIN: Duration = Duration::from_secs(15);
 
-/// Keeps a phone busy for some 11 s.
-fn long_contents() -> Value {
-    json!({ "times": 2, "contents": vec![json!({ "type": "voice", "content": "prompt1.wav" }); 4] })
+/// Keeps a phone busy for some 11 s with four prompts, and 18 s with seven.
+fn long_contents(prompts: usize) -> Value {
+    let prompt = json!({ "type": "voice", "content": "prompt1.wav" });
+    json!({ "times": 2, "contents": vec![prompt; prompts] })
 }
 
 fn unlimited(document: &mut Value) {
@@ -168,7 +169,7 @@ async fn a_server_that_is_stopped_and_started_loses_nothing() {
     for (n, how) in rounds.iter().enumerate() {
         // A call that is up throughout.
         let long = format!("1399{n:05}00");
-        let long_call = world.api.notice(&long, &long_contents()).await;
+        let long_call = world.api.notice(&long, &long_contents(7)).await;
         world.carrier().wait_for(&long, "answered").await;
         notices.post(&world.api, 40);
         world
@@ -194,7 +195,7 @@ async fn a_server_that_is_stopped_and_started_loses_nothing() {
             })
             .await;
         assert_eq!(ended["by"], "caller", "{ended}");
-        assert!(ended["talked_ms"].as_u64() > Some(10_000), "it was heard to its end: {ended}");
+        assert!(ended["talked_ms"].as_u64() > Some(17_000), "it was heard to its end: {ended}");
         notices.all_accepted().await;
     }
     let half = notices.posted / 2;
@@ -374,7 +375,7 @@ async fn a_node_that_joins_waits_for_the_lines_that_another_holds() {
     let world = six_lines(&server).await;
     let to: Vec<String> = (0..6).map(|n| format!("139{n:06}00")).collect();
     for to in &to {
-        world.api.notice(to, &long_contents()).await;
+        world.api.notice(to, &long_contents(4)).await;
         world.carrier().wait_for(to, "invite").await;
     }
     let beside = world.node.add_second().await;
