@@ -148,8 +148,12 @@ impl Crashes {
         }
         tokio::time::sleep(moment.min(SETTLED)).await;
         self.world.node.kill_9();
+        let over = self.phones().into_iter().filter(|phone| phone.ended_by.is_some());
+        let over: HashSet<String> = over.map(|phone| phone.call).collect();
+        // The node's last INVITEs may not be in the carrier's log yet.
+        self.world.carrier().catch_up().await;
         let mut up = self.phones();
-        up.retain(|phone| phone.ended_by.is_none());
+        up.retain(|phone| !over.contains(&phone.call));
         println!("killed after {moment:?} with {} calls up", up.len());
         for phone in up {
             if answered.contains(&phone.to) {

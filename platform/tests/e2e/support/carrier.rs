@@ -125,6 +125,29 @@ impl Carrier {
         assert_eq!(status, "SIP/2.0 200 OK", "{number} cannot {order}: {:?}", self.story(number));
     }
 
+    /// Waits until the log holds all that was sent to the network over UDP before now. An OPTIONS
+    /// marks the place, because it takes the same way through the socket and the log's queue.
+    pub(crate) async fn catch_up(&self) {
+        let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+        let (own, network) = (socket.local_addr().unwrap(), self.address);
+        let branch = self.orders.fetch_add(1, Ordering::Relaxed);
+        let message = format!(
+            "OPTIONS sip:mark@{network} SIP/2.0\r\n\
+             Via: SIP/2.0/UDP {own};branch=z9hG4bKmark{branch}\r\nMax-Forwards: 70\r\n\
+             From: <sip:test@{own}>;tag=test\r\nTo: <sip:mark@{network}>\r\n\
+             Call-ID: mark-{branch}@{own}\r\nCSeq: 1 OPTIONS\r\nContent-Length: 0\r\n\r\n"
+        );
+        let (before, source) = (self.events().len(), own.to_string());
+        let is_mark =
+            |event: &Value| event["kind"] == "options_received" && event["source"] == *source;
+        let deadline = Instant::now() + PATIENCE;
+        while !self.events()[before..].iter().any(is_mark) {
+            assert!(Instant::now() < deadline, "the fake network does not catch up");
+            socket.send_to(message.as_bytes(), network).await.unwrap();
+            tokio::time::sleep(LOOK * 5).await;
+        }
+    }
+
     /// The folder of what was heard.
     pub(crate) fn recordings(&self) -> PathBuf {
         self.folder.path().join("heard")
