@@ -12,7 +12,7 @@ use futures_util::future::join_all;
 use serde_json::{Value, json};
 
 /// How long telephones ring in this suite, milliseconds.
-const RING_MS: u64 = 6_000;
+const RING_MS: u64 = 10_000;
 
 /// One conversation from its click to its record.
 struct Case {
@@ -58,9 +58,8 @@ const UP: &str = "caller answer, callee answer, caller hears 850, callee hears 6
 
 fn cases() -> Vec<Case> {
     let silent = || json!({ "ring": "nothing" });
-    let greeted = || json!({ "greetVoice": voices::GREET.name });
-    let spoken_to =
-        || json!({ "callerVoice": voices::TO_CALLER.name, "calleeVoice": voices::TO_CALLEE.name });
+    let greeted = || json!({ "greetVoice": voices::LONG_GREET.name });
+    let spoken_to = || json!({ "callerVoice": voices::LONG_TO_CALLER.name, "calleeVoice": voices::LONG_TO_CALLEE.name });
     vec![
         // 0: the caller's leg failed or was not answered.
         Case {
@@ -150,7 +149,7 @@ fn cases() -> Vec<Case> {
             )
         },
         Case {
-            fields: json!({ "ringbackMode": 1, "failVoice": voices::FAIL.name }),
+            fields: json!({ "ringbackMode": 1, "failVoice": voices::LONG_FAIL.name }),
             ..case(
                 "caller leaves while it is told of the failure",
                 "caller answer, callee rings, callee refuse 486, caller hears 2050, caller hang_up",
@@ -255,8 +254,12 @@ async fn run(world: &World, index: usize, case: &Case) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_end_is_told_as_the_document_says() {
-    let settings = json!({ "calls": { "ring_ms": RING_MS }, "rtp": { "silence_s": 2 } });
-    let TalkWorld { world, .. } = &TalkWorld::start(settings, |_| {}).await;
+    let settings = json!({ "calls": { "ring_ms": RING_MS }, "rtp": { "silence_s": 6 } });
+    let library = tempfile::tempdir().expect("a folder for the prompts");
+    let media = voices::library_with_long(library.path());
+    let with_long =
+        |document: &mut Value| document["accounts"][0]["applications"][0]["media"] = media.clone();
+    let TalkWorld { world, .. } = &TalkWorld::start(settings, with_long).await;
     let cases = cases();
     join_all(cases.iter().enumerate().map(|(index, case)| run(world, index, case))).await;
 }

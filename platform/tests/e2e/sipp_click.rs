@@ -27,7 +27,7 @@ use Rung::{
 };
 
 /// How long telephones ring in this suite, milliseconds.
-const RING_MS: u64 = 6_000;
+const RING_MS: u64 = 10_000;
 /// Who may be in a conversation, and what each says.
 const PARTIES: [(&str, u16); 4] =
     [("caller", CALLER_HZ), ("callee", CALLEE_HZ), ("third", THIRD_HZ), ("fourth", 1_250)];
@@ -46,7 +46,8 @@ struct Case {
     /// Fields of click2call.
     fields: Value,
     /// What happens meanwhile, as in support/steps.rs: `cancel`, or a party and `cue` (it goes on),
-    /// `joins`, `told STATUS`, `hears HZ` (now), `misses HZ` (no longer), `press KEY`, `gets KEY`.
+    /// `joins`, `told STATUS`, `hears HZ` (now), `heard HZ` (at any time, for what is soon over),
+    /// `misses HZ` (no longer), `press KEY`, `gets KEY`.
     steps: &'static str,
     bye_type: &'static str,
     ended_by: &'static str,
@@ -167,7 +168,7 @@ fn answers() -> Vec<Case> {
                 "ringbackVoice": voices::RINGBACK.name,
                 "failVoice": voices::FAIL.name,
             }),
-            steps: "caller hears 1850, callee cue, caller hears 2050",
+            steps: "caller hears 1850, callee cue, caller heard 2050",
             heard: &[&[1_850, 2_050], &[]],
             ..case(
                 "ringbackMode 1: our voices in place of the network's",
@@ -190,7 +191,7 @@ fn answers() -> Vec<Case> {
 
 /// Who ends it when.
 fn endings() -> Vec<Case> {
-    let greeted = || json!({ "greetVoice": voices::GREET.name });
+    let greeted = || json!({ "greetVoice": voices::LONG_GREET.name });
     vec![
         Case {
             steps: "caller told ringing, cancel",
@@ -228,7 +229,7 @@ fn endings() -> Vec<Case> {
             )
         },
         Case {
-            fields: json!({ "calleeVoice": voices::TO_CALLEE.name }),
+            fields: json!({ "calleeVoice": voices::LONG_TO_CALLEE.name }),
             steps: "callee hears 2450, cancel",
             ..case("cancelled in a private prompt", UP, UP, ("3", "api"), &[DONE, DONE])
         },
@@ -238,12 +239,12 @@ fn endings() -> Vec<Case> {
         },
         Case {
             fields: json!({ "maxDuration": 2 }),
-            steps: "caller hears 850, callee hears 650",
+            steps: "caller heard 850, callee heard 650",
             ..case("as long as it may be", UP, UP, ("5", "time_limit"), &[DONE, DONE])
         },
         Case {
             fields: json!({ "maxDuration": 62, "lastMinVoice": voices::LAST_MINUTE.name }),
-            steps: "caller hears 2650, callee hears 2650, caller cue",
+            steps: "caller heard 2650, callee heard 2650, caller cue",
             ..case("the last minute is announced", LEAVES, UP, ("3", "caller"), &[DONE, DONE])
         },
         Case {
@@ -252,8 +253,8 @@ fn endings() -> Vec<Case> {
                 "callerVoice": voices::TO_CALLER.name,
                 "calleeVoice": voices::TO_CALLEE.name,
             }),
-            steps: "caller hears 1650, callee told ringing, caller hears 450, callee cue, \
-                    caller hears 2250, callee hears 2450, caller hears 850, callee hears 650, \
+            steps: "caller heard 1650, callee told ringing, caller hears 450, callee cue, \
+                    caller heard 2250, callee heard 2450, caller hears 850, callee hears 650, \
                     callee cue",
             heard: &[&[450, CALLEE_HZ, 1_650, 2_250], &[CALLER_HZ, 2_450]],
             ..case("each prompt to its own", UP, LATE_LEAVES, ("4", "callee"), &[DONE, DONE])
@@ -437,7 +438,7 @@ impl Rig {
         let application = &mut document["accounts"][0]["applications"][0];
         application["status_url"] = customer.url("/status").into();
         application["cdr_url"] = customer.url("/cdr").into();
-        application["media"] = voices::library(library);
+        application["media"] = voices::library_with_long(library);
         let node = Node::start(&json!({ "calls": { "ring_ms": RING_MS } }), &document).await;
         Self { node, customer, ports, folder: tempfile::tempdir().unwrap() }
     }
@@ -542,6 +543,9 @@ impl<'a> Scene<'a> {
                 self.rig.told(name, &self.sid, "/status", is_so).await;
             }
             ["hears", hz] => until(&|| lately(hz)).await,
+            ["heard", hz] => {
+                until(&|| !earpiece.heard().stretches(hz.parse().unwrap()).is_empty()).await;
+            }
             ["misses", hz] => until(&|| !lately(hz)).await,
             ["press", key] => earpiece.press(key.parse().unwrap()),
             ["gets", key] => until(&|| earpiece.keys() == key).await,

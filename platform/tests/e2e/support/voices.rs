@@ -33,9 +33,27 @@ pub(crate) const LAST_MINUTE: Voice = voice("last-minute.wav", 2_650, 800);
 /// All of them.
 pub(crate) const ALL: [Voice; 6] = [GREET, RINGBACK, FAIL, TO_CALLER, TO_CALLEE, LAST_MINUTE];
 
+/// A prompt that a test interrupts must still be playing after a stall.
+const LONG_MS: usize = 10_000;
+pub(crate) const LONG_GREET: Voice = voice("long-greet.wav", GREET.hz, LONG_MS);
+pub(crate) const LONG_FAIL: Voice = voice("long-fail.wav", FAIL.hz, LONG_MS);
+pub(crate) const LONG_TO_CALLER: Voice = voice("long-to-caller.wav", TO_CALLER.hz, LONG_MS);
+pub(crate) const LONG_TO_CALLEE: Voice = voice("long-to-callee.wav", TO_CALLEE.hz, LONG_MS);
+const LONG: [Voice; 4] = [LONG_GREET, LONG_FAIL, LONG_TO_CALLER, LONG_TO_CALLEE];
+
 /// Writes the files into a folder; gives back the library's entries for the tenant's document.
 pub(crate) fn library(folder: &Path) -> Value {
-    ALL.iter()
+    entries(folder, &ALL)
+}
+
+/// As [`library`], with the long prompts too.
+pub(crate) fn library_with_long(folder: &Path) -> Value {
+    entries(folder, &[ALL.as_slice(), LONG.as_slice()].concat())
+}
+
+fn entries(folder: &Path, voices: &[Voice]) -> Value {
+    voices
+        .iter()
         .map(|voice| {
             let path = folder.join(voice.name);
             write(&path, voice);
