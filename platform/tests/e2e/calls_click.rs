@@ -317,7 +317,7 @@ fn three_parties() -> Vec<ThreeParties> {
         },
         ThreeParties {
             name: "a third that does not answer in its time",
-            addition: json!({ "timeout": 2 }),
+            addition: json!({ "timeout": 6 }),
             steps: "third joins, third told completed, callee hang_up",
             bye_type: "4",
             ended_by: "callee",
