@@ -115,6 +115,11 @@ fn rows() -> Vec<Row> {
     let over = |row: Row, from: &str, invites| Row { from: from.to_owned(), invites, ..row };
     let keys = |finish: &str, repeat: &str| json!({ "finishkey": finish, "repeatkey": repeat, "finishvoice": "prompt3.wav" });
     let none = || json!({});
+    // The early key must arrive before the last content, even if the carrier stalls.
+    let mut contents = vec![json!({ "type": "voice", "content": "prompt1.wav" }); 4];
+    contents.push(json!({ "type": "digits", "content": "12" }));
+    let mut long = keys("1", "");
+    long["contents"] = contents.into();
     let heard: &[&str] = &["invite", "ringing", "answered", "acked", "bye_received", "ended"];
     let pressed: &[&str] = &["answered", "key", "bye_received", "ended"];
     let refused: &[&str] = &["invite", "refused", "ended"];
@@ -146,7 +151,7 @@ fn rows() -> Vec<Row> {
         row("a key that matches neither is ignored", "01", keys("5", "6"), ANSWERED, pressed),
         row("a repeat key alone is no confirmation", "02", keys("", "2"), ANSWERED, pressed),
         over(
-            row("a key before the last content is ignored", "01", keys("1", ""), ANSWERED, pressed),
+            row("a key before the last content is ignored", "01", long, ANSWERED, pressed),
             &line(EARLY),
             &[(EARLY, 1)],
         ),
