@@ -2,10 +2,11 @@
 
 #![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
 
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use crate::support::api::Accepted;
 use crate::support::carrier::Carrier;
+use crate::support::handsets::{CALLEE_HZ, Handset};
 use crate::support::operator::Operator;
 use crate::support::states::wait_for_state;
 use crate::support::world::{Plan, World};
@@ -116,7 +117,8 @@ async fn refusal_and_silence_fail_over() {
                 trunk["probe_s"] = 0.into();
             }
         };
-        let settings = json!({ "calls": { "no_reply_ms": 1_000 } });
+        // Long, because it also applies to the carriers that do reply.
+        let settings = json!({ "calls": { "no_reply_ms": 6_000 } });
         let first: &[&str] = &["--invites", mood];
         let plan = Plan { settings, carriers: &[first, &[]], tenant: Some(&tenant) };
         let world = World::start(plan).await;
@@ -195,21 +197,26 @@ async fn a_route_chooses_the_trunk() {
 /// A call that was accepted while its trunk lived waits for it, and goes out when it is back.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn calls_wait_for_a_trunk_that_comes_back() {
-    let tenant = |document: &mut Value| document["trunks"][0]["max_cps"] = 1.into();
+    let tenant = |document: &mut Value| document["trunks"][0]["max_calls"] = 1.into();
     let settings = json!({ "calls": { "queue_max_wait": { "notices_s": 60 } } });
     let plan = Plan { settings, tenant: Some(&tenant), ..Plan::default() };
     let world = World::start(plan).await;
     let operator = Operator::of(&world.node);
     let numbers = ["13800640100", "13800640200", "13800640300"];
+    // It holds the only line until the trunk is drained.
+    let first = Handset::new(world.carrier(), numbers[0], CALLEE_HZ, json!({})).await;
     let mut accepted = Vec::new();
     for to in numbers {
         accepted.push(world.api.notice(to, &short()).await);
     }
     world.carrier().wait_for(numbers[0], "invite").await;
     operator.post("carrier-a", "drain").await;
+    first.answer().await;
     succeeds(&world, numbers[0], &accepted[0]).await;
+    // Time for a wrong dial over the line that is now free.
+    tokio::time::sleep(Duration::from_secs(2)).await;
     let waiting = numbers.iter().filter(|to| invited(world.carrier(), to) == 0).count();
-    assert!(waiting >= 1, "one a second, and none after the drain");
+    assert_eq!(waiting, 2, "none is dialled after the drain");
     operator.post("carrier-a", "resume").await;
     for (to, accepted) in numbers.iter().zip(&accepted) {
         succeeds(&world, to, accepted).await;
