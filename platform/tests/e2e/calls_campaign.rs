@@ -9,6 +9,7 @@ use crate::support::PATIENCE;
 use crate::support::api::notice_body;
 use crate::support::batch::{self, by_number};
 use crate::support::campaign::{always, change, lines, start, wait_until};
+use crate::support::handsets::{CALLEE_HZ, Handset};
 use crate::support::operator::Operator;
 use crate::support::phones::{assert_nobody_was_called_twice, phones};
 use crate::support::tenant::ACCOUNT;
@@ -120,6 +121,7 @@ async fn whoever_is_on_the_list_is_reached_by_no_notice_and_no_batch() {
     assert_eq!(refused.body["statusCode"], "-5", "{refused:?}");
     // The one line is busy with the first; the second is listed while it waits.
     let first = number(4, "00");
+    let ringing = Handset::new(world.carrier(), first.clone(), CALLEE_HZ, json!({})).await;
     let to = [first.clone(), listed.clone(), later.clone(), free.clone()];
     let id = batch::send(api, &to, &json!({})).await;
     world
@@ -127,6 +129,7 @@ async fn whoever_is_on_the_list_is_reached_by_no_notice_and_no_batch() {
         .wait_until("the first call", PATIENCE, |events| (!phones(events).is_empty()).then_some(()))
         .await;
     list(&later).await;
+    ringing.answer().await;
     let done =
         batch::wait_until(api, &id, "finished", PATIENCE, |batch| batch["state"] == "finished")
             .await;
