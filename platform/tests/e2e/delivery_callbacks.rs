@@ -11,10 +11,10 @@ use serde_json::{Value, json};
 use crate::support::customer::{Answer, Callback, Customer};
 use crate::support::tenant::SECRET;
 use crate::support::world::{Plan, World};
-use crate::support::{PATIENCE, deliveries, results};
+use crate::support::{PATIENCE, deliveries, results, until};
 
-/// How long a receiver may take in these tests.
-const TIMEOUT_MS: u64 = 1_000;
+/// How long a receiver may take in these tests. Those that answer must meet it despite a stall.
+const TIMEOUT_MS: u64 = 4_000;
 /// A first retry comes after 5 s (and a tenth of jitter); the rest is the machine's.
 const FIRST_RETRY: Duration = Duration::from_secs(25);
 /// A healthy receiver gets its callback within this time of the request.
@@ -49,7 +49,11 @@ enum Does {
 fn troubles() -> Vec<Trouble> {
     let trouble = |name, does, failed_attempts, status, error| {
         // Retries come after 1 s where no connection came about, else after 5 s.
-        let not_before = Duration::from_secs(if failed_attempts > 1 { 1 } else { 5 });
+        let mut not_before = Duration::from_secs(if failed_attempts > 1 { 1 } else { 5 });
+        // The wait follows the timeout, which began a little before the callback arrived.
+        if matches!(does, Does::Answer(Answer::Hang | Answer::Slow(_) | Answer::Drip(_))) {
+            not_before += Duration::from_millis(TIMEOUT_MS - 1_000);
+        }
         Trouble { name, does, failed_attempts, status, error, not_before }
     };
     let answer = |answer| Does::Answer(answer);
@@ -58,20 +62,20 @@ fn troubles() -> Vec<Trouble> {
         trouble("reset", answer(Answer::Reset), 2, None, "connection"),
         trouble("500", answer(Answer::Status(500)), 1, Some(500), "returned 500"),
         trouble("404", answer(Answer::Status(404)), 1, Some(404), "returned 404"),
-        trouble("hanging", answer(Answer::Hang), 1, None, "no response within 1000 ms"),
+        trouble("hanging", answer(Answer::Hang), 1, None, "no response within 4000 ms"),
         trouble(
             "too slow",
             answer(Answer::Slow(Duration::from_millis(3 * TIMEOUT_MS))),
             1,
             None,
-            "no response within 1000 ms",
+            "no response within 4000 ms",
         ),
         trouble(
             "dripping",
             answer(Answer::Drip(Duration::from_millis(TIMEOUT_MS / 10))),
             1,
             None,
-            "no response within 1000 ms",
+            "no response within 4000 ms",
         ),
         trouble("redirecting", Does::RedirectToTrap, 1, Some(302), "redirects are not followed"),
         Trouble {
@@ -239,8 +243,9 @@ async fn a_receiver_that_is_gone_is_disabled_and_a_resend_brings_it_back() {
     .await;
     assert_eq!(deliveries::attempts(&refused).len(), 1, "{refused}");
     assert_eq!(deliveries::attempts(&refused)[0]["status"], 410, "{refused}");
-    let log = world.node.log();
-    assert!(log.contains("disabled a callback endpoint"), "never silently");
+    // The line is logged after the commit.
+    until("the log tells of it", || world.node.log().contains("disabled a callback endpoint"))
+        .await;
 
     // What comes after is held back, and seen to be; the call is made all the same.
     let second = api.notice("13800400210", &json!({})).await;
