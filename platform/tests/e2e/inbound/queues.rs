@@ -1,5 +1,7 @@
 //! What callers hear in a queue, which agent they reach, and the report afterwards.
 
+use std::time::Duration;
+
 use serde_json::json;
 use yunling_assets::Packs;
 use yunling_domain::Lang;
@@ -69,8 +71,10 @@ async fn ring_all_cancels_the_other_phones_with_cause_200() {
     let cancel = a.wait_for("cancel").await;
     assert!(text(&cancel, "reason").contains("cause=200"), "{cancel}");
     connected((&caller, CALLER_HZ), (&b, B.hz)).await;
-    // After a miss, the agent would be skipped for a minute.
-    assert_has(&world.api.get("/api/v1/wallboard").await.body["queues"], json!([{ "free": 1 }]));
+    // After a miss, the agent would be skipped for a minute, so the wait must be shorter.
+    let free = world.api.poll("/api/v1/wallboard", |body| body["queues"][0]["free"] == 1);
+    let wallboard = tokio::time::timeout(Duration::from_secs(20), free).await;
+    assert_has(&wallboard.expect("A is free again")["queues"], json!([{ "free": 1 }]));
 }
 
 #[tokio::test]
