@@ -123,7 +123,10 @@ pub(crate) async fn start_configured(
         merge(own, &account);
         change(document);
     });
-    Box::pin(world).await
+    let talks = Box::pin(world).await;
+    // On PostgreSQL an INVITE waits only 2 s for its account to be loaded. This request loads it.
+    Box::pin(talks.world.api.get("/api/v1/wallboard")).await;
+    talks
 }
 
 /// The phone of one of the [`CUSTOMERS`].
