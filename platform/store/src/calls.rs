@@ -262,8 +262,8 @@ pub async fn of_conversation(
     rows.into_iter().map(Cdr::try_from).collect()
 }
 
-/// The calls of those of the account's conversations, each conversation's by their places in it, without
-/// their media measurements.
+/// The legs of these conversations from `first_leg` on, each conversation's in order, without their
+/// media measurements.
 ///
 /// # Errors
 /// Those of a read.
@@ -271,6 +271,7 @@ pub async fn of_conversations(
     connection: &impl ConnectionTrait,
     account: &AccountId,
     conversations: &[ConversationId],
+    first_leg: u16,
 ) -> Result<Vec<Cdr>, StoreError> {
     if conversations.is_empty() {
         return Ok(Vec::new());
@@ -278,13 +279,13 @@ pub async fn of_conversations(
     // `|| ''` as in `compare::these`.
     let sql = format!(
         "SELECT {} FROM \"call\" AS c WHERE c.conversation_id IN ({}) AND c.account || '' = ? \
-         ORDER BY c.conversation_id, c.leg, c.call_id",
+         AND c.leg + 0 >= ? ORDER BY c.conversation_id, c.leg, c.call_id",
         columns::COLUMNS,
         vec!["?"; conversations.len()].join(", "),
     );
     let mut values: Vec<sea_orm::Value> =
         conversations.iter().map(|id| id.as_str().into()).collect();
-    values.push(account.as_str().into());
+    values.extend([account.as_str().into(), i32::from(first_leg).into()]);
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
     columns::read(connection, statement).await
 }

@@ -1,5 +1,7 @@
 //! How click-to-call conversations ended, beside the call record of each of their legs.
-use sea_orm::{ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter};
+use sea_orm::{
+    ActiveValue::Set, ColumnTrait, ConnectionTrait, EntityTrait, QueryFilter, QuerySelect, Select,
+};
 use yunling_domain::conversation::ByeType;
 use yunling_domain::{AccountId, ApplicationId, ConversationId, Micros, RecordingId, RequestId};
 
@@ -99,6 +101,26 @@ pub async fn get(
         .transpose()
 }
 
+/// The conversation, `endedBy` and `hangupReason` of those of [`these`].
+///
+/// # Errors
+/// Those of a read.
+pub async fn reasons(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    conversations: &[ConversationId],
+) -> Result<Vec<(String, String, String)>, StoreError> {
+    let columns = [Column::ConversationId, Column::EndedBy, Column::HangupReason];
+    let select = find(account, conversations).select_only().columns(columns);
+    Ok(select.into_tuple().all(connection).await?)
+}
+
+fn find(account: &AccountId, conversations: &[ConversationId]) -> Select<Entity> {
+    let ids = conversations.iter().map(ConversationId::as_str);
+    let (key, tenant) = (Column::ConversationId, Column::Account);
+    Entity::find().filter(compare::these(key, ids, tenant, account.as_str()))
+}
+
 /// How those of the account's conversations ended that have, in no order.
 ///
 /// # Errors
@@ -111,14 +133,6 @@ pub async fn these(
     if conversations.is_empty() {
         return Ok(Vec::new());
     }
-    let rows = Entity::find()
-        .filter(compare::these(
-            Column::ConversationId,
-            conversations.iter().map(ConversationId::as_str),
-            Column::Account,
-            account.as_str(),
-        ))
-        .all(connection)
-        .await?;
+    let rows = find(account, conversations).all(connection).await?;
     rows.into_iter().map(Talk::try_from).collect()
 }

@@ -12,8 +12,7 @@ use yunling_domain::conversation::ByeType;
 use yunling_domain::{AccountId, CallId, ConversationId, RequestId};
 use yunling_store::calls::{self, Cdr};
 use yunling_store::recordings::Recording;
-use yunling_store::talks::{self, Talk};
-use yunling_store::{RequestKind, StoreError, campaigns, clicks, requests};
+use yunling_store::{RequestKind, StoreError, campaigns, clicks, requests, talks};
 
 /// How much of a record its reader may see.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,10 +43,11 @@ impl Visibility {
 
 /// What the records need besides the legs that stand for them.
 #[derive(Default)]
-struct Around {
+pub(crate) struct Around {
     /// Of clicks, by `callSeq`.
     legs: HashMap<ConversationId, Vec<Cdr>>,
-    talks: HashMap<ConversationId, Talk>,
+    /// `endedBy` and `hangupReason`.
+    reasons: HashMap<String, (String, String)>,
     recordings: HashMap<ConversationId, Recording>,
     /// The caller's call of each masked conversation.
     masked: HashMap<ConversationId, CallId>,
@@ -66,7 +66,16 @@ pub(crate) async fn compose(
     sight: Visibility,
     rows: &[Cdr],
 ) -> Result<Vec<CdrObject>, StoreError> {
-    let around = look_around(app, account, sight, rows).await?;
+    Ok(records(app, account, rows, &look_around(app, account, sight, rows).await?))
+}
+
+/// The second half of [`compose`], which reads nothing.
+pub(crate) fn records(
+    app: &App,
+    account: &AccountId,
+    rows: &[Cdr],
+    around: &Around,
+) -> Vec<CdrObject> {
     let directory = app.directory();
     let zone = directory.account(account).map_or(app.settings().zone.0, |account| account.zone);
     let compose = |row: &Cdr| {
@@ -89,11 +98,11 @@ pub(crate) async fn compose(
             })
             .collect();
         let recording = around.recordings.get(conversation).map(|one| recordings::facts(app, one));
-        let talk = around.talks.get(conversation);
+        let reasons = around.reasons.get(conversation.as_str());
         let ending = row.bye_type.map(|bye_type| CdrEnding {
             bye_type: bye_type.number(),
-            by: talk.map_or("", |talk| talk.ended_by.as_str()),
-            hangup_reason: talk.map_or("", |talk| talk.hangup_reason.as_str()),
+            by: reasons.map_or("", |(by, _)| by),
+            hangup_reason: reasons.map_or("", |(_, reason)| reason),
         });
         let record = CdrObject::new(&CdrFacts {
             account: account.as_str(),
@@ -121,7 +130,7 @@ pub(crate) async fn compose(
         });
         CdrObject { outcome: legs.last().map(yunling_store::cdrs::outcome), ..record }
     };
-    Ok(rows.iter().map(compose).collect())
+    rows.iter().map(compose).collect()
 }
 
 /// The callee's answer is what a click-to-call conversation is about (RESOLUTIONS, byeType).
@@ -152,7 +161,8 @@ pub(crate) fn leg_facts<'a>(leg: &'a Cdr, from: &'a str, to: &'a str) -> CdrLegF
     }
 }
 
-async fn look_around(
+/// The first half of [`compose`].
+pub(crate) async fn look_around(
     app: &App,
     account: &AccountId,
     sight: Visibility,
@@ -177,7 +187,12 @@ async fn look_around(
         return Ok(around);
     }
     let ids: Vec<ConversationId> = talked.iter().cloned().collect();
-    for leg in calls::of_conversations(reader, account, &ids).await? {
+    // Without a filter on legs, each row is its conversation's first leg and need not be read again.
+    let has_firsts = rows.iter().all(|row| row.leg == 0);
+    for row in rows.iter().filter(|row| has_firsts && row.bye_type.is_some()) {
+        around.legs.insert(row.conversation_id.clone(), vec![row.clone()]);
+    }
+    for leg in calls::of_conversations(reader, account, &ids, has_firsts.into()).await? {
         around.legs.entry(leg.conversation_id.clone()).or_default().push(leg);
     }
     // A search by agent finds a campaign call at a later leg, but its user data belongs to leg 0.
@@ -185,8 +200,8 @@ async fn look_around(
     let firsts: Vec<&CallId> =
         firsts.filter(|leg| leg.kind == RequestKind::Campaign).map(|leg| &leg.call_id).collect();
     around.own_user_data.extend(campaigns::user_data(reader, account, &firsts).await?);
-    let talks = talks::these(reader, account, &ids).await?;
-    around.talks = talks.into_iter().map(|talk| (talk.conversation.clone(), talk)).collect();
+    let reasons = talks::reasons(reader, account, &ids).await?;
+    around.reasons = reasons.into_iter().map(|(id, by, reason)| (id, (by, reason))).collect();
     if sight.recordings {
         let found = yunling_store::recordings::of_conversations(reader, account, &ids).await?;
         // Reversed, so that the first recording of each conversation stays in the map.

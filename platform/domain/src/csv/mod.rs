@@ -110,9 +110,9 @@ pub fn push_record<'a>(to: &mut String, fields: impl IntoIterator<Item = &'a str
 fn push_field(to: &mut String, field: &str) {
     let formula = field.starts_with(FORMULA);
     let is_digit = |byte: &u8| byte.is_ascii_digit() || *byte == b'.';
-    let number = field.len() > 1 && field.as_bytes()[1..].iter().all(is_digit);
-    let mark = if formula && !number { "'" } else { "" };
-    if field.contains([',', '"', '\n', '\r']) {
+    let is_number = || field.len() > 1 && field.as_bytes()[1..].iter().all(is_digit);
+    let mark = if formula && !is_number() { "'" } else { "" };
+    if field.bytes().any(|byte| matches!(byte, b',' | b'"' | b'\n' | b'\r')) {
         to.push('"');
         to.push_str(mark);
         to.push_str(&field.replace('"', "\"\""));

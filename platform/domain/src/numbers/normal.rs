@@ -19,6 +19,12 @@ pub(super) struct Digits {
 /// Drops spaces, hyphens and parentheses, folds full-width forms, and refuses whatever could hide
 /// an extension (RESOLUTIONS, Numbers: refused, never swallowed).
 pub(super) fn normalise(text: &str) -> Result<Digits, NumberError> {
+    // Stored numbers are bare already, and an export reads millions.
+    let bare = text.strip_prefix('+').unwrap_or(text);
+    if text.len() <= MAX_CHARS && !bare.is_empty() && bare.bytes().all(|byte| byte.is_ascii_digit())
+    {
+        return Ok(Digits { plus: bare.len() < text.len(), digits: bare.to_owned() });
+    }
     let text = text.replace(is_invisible, "");
     let text = text.trim();
     if text.chars().count() > MAX_CHARS {

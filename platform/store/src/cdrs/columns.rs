@@ -1,11 +1,12 @@
 //! The columns that a result shows, read by position: an export reads millions of rows, and reading
 //! by name costs a lookup for each value.
 
-use sea_orm::{ConnectionTrait, QueryResult, Statement};
+use sea_orm::{ConnectionTrait, DbBackend, QueryResult, Statement};
 
 use crate::{StoreError, calls::Cdr, entity::call::Model};
 
-/// Of `"call" AS c`. The measurements are left out, because they would have to be parsed as JSON.
+/// Of `"call" AS c`, in the order of [`Model`]'s fields. The measurements are left out, because they
+/// would have to be parsed as JSON.
 pub(crate) const COLUMNS: &str = "c.call_id, c.conversation_id, c.request_id, c.application, \
     c.kind, c.from_number, c.to_number, c.trunk, c.started_at, c.ring_at, c.answered_at, \
     c.ended_at, c.duration_s, c.result, c.reason, c.cause, c.fault, c.sip_code, c.q850, \
@@ -14,9 +15,19 @@ pub(crate) const COLUMNS: &str = "c.call_id, c.conversation_id, c.request_id, c.
 /// Runs a statement that selects [`COLUMNS`].
 pub(crate) async fn read(
     connection: &impl ConnectionTrait,
-    statement: Statement,
+    mut statement: Statement,
 ) -> Result<Vec<Cdr>, StoreError> {
-    connection.query_all_raw(statement).await?.iter().map(decode).collect()
+    if statement.db_backend == DbBackend::Postgres {
+        return connection.query_all_raw(statement).await?.iter().map(decode).collect();
+    }
+    // SQLite's driver copies each value and sends each row to another thread, which costs more than
+    // the query. One JSON array avoids both, and keeps the subquery's order.
+    statement.sql =
+        format!("SELECT json_group_array(json_array({COLUMNS})) FROM ({}) AS c", statement.sql);
+    let Some(row) = connection.query_one_raw(statement).await? else { return Ok(Vec::new()) };
+    let rows: Vec<Model> = serde_json::from_str(&row.try_get_by_index::<String>(0)?)
+        .map_err(|error| StoreError::Undecodable { table: "call", what: error.to_string() })?;
+    rows.into_iter().map(Cdr::try_from).collect()
 }
 
 fn decode(row: &QueryResult) -> Result<Cdr, StoreError> {

@@ -1,14 +1,16 @@
 //! Call detail records, one for each leg.
 use sea_orm::entity::prelude::*;
+use serde::{Deserialize, Deserializer};
 
-/// One row of `call`.
-#[derive(Clone, Debug, PartialEq, DeriveEntityModel)]
+/// One row of `call`. It deserialises from an array of `cdrs::columns::COLUMNS`.
+#[derive(Clone, Debug, PartialEq, DeriveEntityModel, Deserialize)]
 #[sea_orm(table_name = "call")]
 pub(crate) struct Model {
     #[sea_orm(primary_key, auto_increment = false)]
     pub(crate) call_id: String,
     pub(crate) conversation_id: String,
     pub(crate) request_id: String,
+    #[serde(skip)]
     pub(crate) account: String,
     pub(crate) application: String,
     pub(crate) kind: String,
@@ -27,6 +29,7 @@ pub(crate) struct Model {
     pub(crate) sip_code: Option<i16>,
     pub(crate) q850: Option<i16>,
     pub(crate) input_key: Option<String>,
+    #[serde(skip)]
     pub(crate) figures: Option<Json>,
     pub(crate) rule: Option<String>,
     pub(crate) leg: i16,
@@ -35,7 +38,12 @@ pub(crate) struct Model {
     pub(crate) agent: Option<String>,
     pub(crate) queue: Option<String>,
     pub(crate) role: Option<String>,
+    #[serde(deserialize_with = "sqlite_boolean")]
     pub(crate) no_media: Option<bool>,
+}
+
+fn sqlite_boolean<'de, D: Deserializer<'de>>(value: D) -> Result<Option<bool>, D::Error> {
+    Ok(Option::<i64>::deserialize(value)?.map(|number| number != 0))
 }
 
 #[derive(Copy, Clone, Debug, EnumIter, DeriveRelation)]

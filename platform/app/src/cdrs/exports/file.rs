@@ -1,6 +1,7 @@
 //! A turn at an export with a file.
 
 use super::link;
+use super::pages::Pages;
 use super::sheet::{Out, Sheet};
 use super::turn::{self, Pace, Stopped, TurnEnd};
 use crate::ports::ObjectError;
@@ -10,7 +11,6 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 use yunling_domain::Micros;
-use yunling_domain::cdr::CdrObject;
 use yunling_store::exports::{Export, ExportFormat, ExportState, Holder, Progress, platform_side};
 use yunling_store::{Cursor, StoreError};
 
@@ -70,26 +70,26 @@ pub(super) async fn turn(
     let path = path(app, export);
     let (mut writing, mut reading, mut progress) = go_on(export, &path).await?;
     let (mut pages, mut kept_at) = (0, Instant::now());
-    let mut page = match reading.clone() {
-        Reading::From(after) => Some(turn::read(app, export, after, pace.records, pace).await?),
+    let mut source = Pages::new(app, export, *pace);
+    let mut page = match &reading {
+        Reading::From(after) => Some(source.read(after.as_ref()).await?),
         Reading::Done => None,
     };
     while let Some(current) = page.take() {
         pages += 1;
-        progress.records += current.records.len() as u64;
+        progress.records += current.len();
         progress.reached_at = current.reached_at.or(progress.reached_at);
-        let records: Vec<CdrObject> = current.records;
-        let next = current.next;
+        let next = current.next.clone();
         reading = next.clone().map_or(Reading::Done, |next| Reading::From(Some(next)));
         let is_last_of_turn = pages >= pace.pages || app.is_draining();
         // While one page is written the next is read.
-        let write =
-            writing.on_a_thread(move |writing| writing.sheet.write(&mut writing.out, &records));
+        let (composer, account) = (app.clone(), export.ordered.account.clone());
+        let write = writing.on_a_thread(move |writing| {
+            writing.sheet.write(&mut writing.out, &current.records(&composer, &account))
+        });
         let following = async {
             match next.filter(|_| !is_last_of_turn) {
-                Some(next) => {
-                    turn::read(app, export, Some(next), pace.records, pace).await.map(Some)
-                }
+                Some(next) => source.read(Some(&next)).await.map(Some),
                 None => Ok(None),
             }
         };

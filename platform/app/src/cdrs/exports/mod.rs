@@ -13,6 +13,7 @@ mod file;
 mod link;
 mod open;
 mod order;
+mod pages;
 mod push;
 mod reopen;
 mod schedule;

@@ -1,6 +1,7 @@
 //! Pushing a range of records again: each page a callback with up to 500 of them
 //! (RESOLUTIONS, CDR push, re-push, batch push, query).
 
+use super::pages::Pages;
 use super::turn::{self, Pace, Stopped, TurnEnd};
 use crate::App;
 use serde::{Deserialize, Serialize};
@@ -38,6 +39,8 @@ pub(super) async fn turn(
     let mut checkpoint: Checkpoint =
         stored.and_then(|stored| serde_json::from_value(stored).ok()).unwrap_or_default();
     let ordered = &export.ordered;
+    let records = pace.records.min(MAX_RECORDS as u64);
+    let mut pages = Pages::new(app, export, Pace { records, ..*pace });
     for _ in 0..pace.pages {
         let now = app.clock().now();
         if app.is_draining() {
@@ -46,10 +49,9 @@ pub(super) async fn turn(
         if is_far_ahead(app, export, checkpoint.callbacks).await? {
             return Ok(TurnEnd::GoesOn(now.plus_ms(WAIT_MS)));
         }
-        let limit = pace.records.min(MAX_RECORDS as u64);
-        let page = turn::read(app, export, checkpoint.after.clone(), limit, pace).await?;
+        let page = pages.read(checkpoint.after.as_ref()).await?;
         let mut callbacks = Vec::new();
-        for (application, records) in by_application(&page.records) {
+        for (application, records) in by_application(&page.records(app, &ordered.account)) {
             let Some(url) = url(app, &ordered.account, &application) else { continue };
             progress.records += records.len() as u64;
             checkpoint.callbacks += 1;

@@ -2,19 +2,17 @@
 
 use super::{file, push, tell};
 use crate::App;
-use crate::cdrs::compose::Visibility;
 use crate::jobs::{self, Trouble, Unfinished};
 use serde_json::json;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
-use yunling_domain::cdr::CdrObject;
 use yunling_domain::{AccountId, Micros};
-use yunling_store::cdrs::{self, Part};
+use yunling_store::cdrs;
 use yunling_store::exports::platform_side::{self, ExportEnd};
 use yunling_store::exports::{Export, ExportFormat, Holder, Progress};
 use yunling_store::jobs::Work;
-use yunling_store::{Cursor, Lane, StoreError, attempts, deliveries};
+use yunling_store::{Lane, StoreError, attempts, deliveries};
 
 /// So long a writer that is not heard of is believed to live.
 const LEASE_MS: i64 = 30_000;
@@ -273,32 +271,6 @@ async fn end_with(
         app.poke().deliveries();
     }
     Ok(is_ours)
-}
-
-/// A page of an export's records.
-pub(super) struct Page {
-    pub(super) records: Vec<CdrObject>,
-    /// The start of the last one, or of what was looked at last.
-    pub(super) reached_at: Option<Micros>,
-    pub(super) next: Option<Cursor>,
-}
-
-/// Reads the page behind a place.
-pub(super) async fn read(
-    app: &App,
-    export: &Export,
-    after: Option<Cursor>,
-    limit: u64,
-    pace: &Pace,
-) -> Result<Page, StoreError> {
-    let ordered = &export.ordered;
-    let part = Part { after: after.as_ref(), limit, skip: 0, scanned_rows: pace.scanned_rows };
-    let reader = app.store().reader();
-    let found = cdrs::find(reader, &ordered.account, &ordered.filter, &part).await?;
-    let sight = Visibility { numbers: ordered.sees_numbers, recordings: ordered.sees_recordings };
-    let records = crate::cdrs::compose(app, &ordered.account, sight, &found.rows).await?;
-    let last = found.rows.last().map(|row| row.started_at);
-    Ok(Page { records, reached_at: found.scanned_until.or(last), next: found.next })
 }
 
 /// Does what may take longer than the lease, which is renewed meanwhile. Nothing where the export is
