@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use tokio::time::Instant;
 use yunling_app::{App, batches, campaigns, jobs};
 use yunling_domain::AccountId;
+use yunling_domain::batch::WINDOW;
 use yunling_store::StoreError;
 
 use super::context::{JobContext, Keyed};
@@ -17,6 +18,8 @@ use super::worker::Job;
 
 const SLOT_US: i64 = 5_000_000;
 const SWEEP_INTERVAL: Duration = Duration::from_millis(500);
+/// After a turn that queued this many numbers, the dispatcher may run dry during a pause.
+const HURRY_FROM: usize = WINDOW as usize / 2;
 /// Batch results are added up every this many turns.
 const ADD_UP_TURNS: u32 = 5;
 
@@ -25,7 +28,7 @@ pub(crate) trait Feed:
     Clone + Default + Serialize + serde::de::DeserializeOwned + Send + Sync + Unpin + 'static
 {
     const NAME: &'static str;
-    /// The pause between turns. Each turn refills [`yunling_domain::batch::WINDOW`].
+    /// The time from the start of one turn to the next. Each turn refills [`WINDOW`].
     const PACE: Duration;
 
     fn new(account: AccountId) -> Self;
@@ -112,11 +115,14 @@ impl<F: Feed> Job for F {
         let (until, mut queued, mut outcome) = (Instant::now() + left, 0, Ok(()));
         for turn in 0.. {
             let guard = context.turn.lock().await;
+            let began = Instant::now();
             // No other job can start in this slot, so a failed turn must not end this one.
-            let result = self.turn(context.app(), turn).await.map(|numbers| queued += numbers);
-            outcome = outcome.and(result);
+            let result = self.turn(context.app(), turn).await;
             drop(guard);
-            let pause = tokio::time::sleep_until(until.min(Instant::now() + F::PACE));
+            let is_hurried = result.as_ref().is_ok_and(|numbers| *numbers >= HURRY_FROM);
+            outcome = outcome.and(result.map(|numbers| queued += numbers));
+            let next = began + if is_hurried { F::PACE / 2 } else { F::PACE };
+            let pause = tokio::time::sleep_until(until.min(next));
             if context.stopping.run_until_cancelled(pause).await.is_none()
                 || Instant::now() >= until
             {
