@@ -9,9 +9,7 @@ use crate::{AccountId, Micros};
 
 /// The rule that is stored with numbers that a cancelled batch did not call any more.
 pub const CANCELLED_RULE: &str = "batch_cancelled";
-/// Numbers of one account that are queued for the dispatcher: enough for more than a thousand new
-/// calls a second at five looks a second, and few enough that a second batch of the account does
-/// not wait long for its turn.
+/// Numbers of one account that are queued for the dispatcher. Few rows keep its indexes small.
 pub const WINDOW: u32 = 256;
 /// Numbers of a batch that are queued at least, however many batches the account has.
 const LEAST: u32 = 16;

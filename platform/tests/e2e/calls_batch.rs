@@ -211,9 +211,10 @@ async fn captchas_find_a_line_that_batches_leave_and_batches_go_side_by_side() {
     let first: Vec<String> = (0..100).map(|index| number(index, "00")).collect();
     let second: Vec<String> = (500..600).map(|index| number(index, "00")).collect();
     let first = batch::send(api, &first, &fields).await;
-    let second = batch::send(api, &second, &fields).await;
     let full = |batch: &Value| batch["counts"]["inProgress"].as_u64() >= Some(3);
     batch::wait_until(api, &first, "running", PATIENCE, full).await;
+    // All numbers of the first are queued by now.
+    let second = batch::send(api, &second, &fields).await;
     batch::wait_until(api, &second, "running beside it", PATIENCE, full).await;
 
     let other = api.of_account("other", &"f".repeat(32));

@@ -56,6 +56,12 @@ pub async fn feed(app: &App, account: Option<&AccountId>) -> Result<Fed, StoreEr
     let backlogs: Vec<Backlog> = wants.iter().map(|(_, backlog)| backlog.clone()).collect();
     let turn = u32::try_from(BULK_ROWS).unwrap_or(u32::MAX);
     let shares = batch::shares(&backlogs, turn);
+    let joining: BTreeSet<AccountId> = backlogs
+        .into_iter()
+        .zip(&shares)
+        .filter(|(backlog, share)| backlog.queued == 0 && **share > 0)
+        .map(|(backlog, _)| backlog.account)
+        .collect();
     let plan: Vec<(Batch, u32)> = wants
         .into_iter()
         .zip(shares)
@@ -65,7 +71,7 @@ pub async fn feed(app: &App, account: Option<&AccountId>) -> Result<Fed, StoreEr
     if plan.is_empty() {
         return Ok(Fed { batches, queued: 0 });
     }
-    let queued = queue(app, plan).await?;
+    let queued = queue(app, plan, joining).await?;
     if queued > 0 {
         app.poke().dispatcher();
     }
@@ -98,7 +104,12 @@ fn backlog(app: &App, live: &LiveBatch) -> Option<Backlog> {
     })
 }
 
-async fn queue(app: &App, plan: Vec<(Batch, u32)>) -> Result<usize, StoreError> {
+/// `joining` has the accounts with a batch that has nothing queued yet.
+async fn queue(
+    app: &App,
+    plan: Vec<(Batch, u32)>,
+    joining: BTreeSet<AccountId>,
+) -> Result<usize, StoreError> {
     let mut caller_ids = Vec::new();
     for (batch, share) in &plan {
         caller_ids.push(CallerIds::choose(app, batch, *share).await?);
@@ -113,9 +124,13 @@ async fn queue(app: &App, plan: Vec<(Batch, u32)>) -> Result<usize, StoreError> 
                     let numbers = take(tx, &batch, share).await?;
                     taken.push((batch, caller_ids, numbers.into_iter()));
                 }
-                let attempts = in_turns(&clerk, taken);
+                let now = clerk.clock().now();
+                let attempts = in_turns(&clerk, taken, now);
                 if !attempts.is_empty() {
                     attempts::insert(tx, &attempts).await?;
+                    for account in &joining {
+                        attempts::interleave(tx, account, now).await?;
+                    }
                 }
                 Ok(attempts.len())
             })
@@ -127,8 +142,8 @@ async fn queue(app: &App, plan: Vec<(Batch, u32)>) -> Result<usize, StoreError> 
 fn in_turns(
     app: &App,
     mut taken: Vec<(Batch, CallerIds, std::vec::IntoIter<BatchNumber>)>,
+    now: Micros,
 ) -> Vec<NewAttempt> {
-    let now = app.clock().now();
     let mut attempts = Vec::new();
     while !taken.is_empty() {
         taken.retain_mut(|(batch, caller_ids, numbers)| match numbers.next() {

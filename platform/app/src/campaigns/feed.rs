@@ -337,7 +337,11 @@ async fn carry_out(
         }
     }
     if !rows.is_empty() {
+        let is_joining = !queued(tx, Some(&campaign.account)).await?.contains_key(id);
         attempts::insert(tx, &rows).await?;
+        if is_joining {
+            attempts::interleave(tx, &campaign.account, now).await?;
+        }
         insert_calls(tx, &calls).await?;
     }
     for (number, more) in shown {

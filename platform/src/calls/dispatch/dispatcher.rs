@@ -26,15 +26,13 @@ use super::expiry::{CANCELLED, WAITED_TOO_LONG, expiry};
 use super::gate::{Passed, Verdict, Wanted};
 use super::halted::Halt;
 use super::origin::Origin;
-use super::waiting::{Waiter, Waiting};
+use super::waiting::{CLAIM, Waiter, Waiting};
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
 use crate::calls::runtime;
 use crate::calls::runtime::Undialled;
 use crate::calls::runtime::event_log::EventLog;
 
-/// Rows claimed at a time.
-const CLAIM: usize = 64;
 /// How often leases are renewed.
 const RENEW_EVERY: Duration = Duration::from_secs(15);
 /// The longest sleep: pokes may be lost, rows are the truth.
@@ -139,7 +137,7 @@ impl Dispatcher {
             if self.parked.len().max(self.withheld.len()) >= BULK_ROWS {
                 self.park().await?;
             }
-            let room = self.waiting.room().map(|room| room.min(CLAIM));
+            let room = self.waiting.room(self.context.app.clock().now());
             let claimed = self.claim(room).await?;
             let caught_up = self.context.app.catch_up(self.config_version).await;
             more = claimed.expired.len() == CLAIM
@@ -153,9 +151,10 @@ impl Dispatcher {
                 let (rule, fault) = expiry(&attempt);
                 self.drop_row(attempt, log, rule, fault);
             }
+            let now = self.context.app.clock().now();
             for attempt in claimed.due {
                 let log = self.log_of(&attempt);
-                self.waiting.put(Waiter::new(attempt, log, None));
+                self.waiting.claimed(Waiter::new(attempt, log, None), now);
             }
             // Only now, so that the claimed rows are kept for the next round.
             caught_up?;

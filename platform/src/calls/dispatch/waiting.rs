@@ -20,6 +20,9 @@ const ENOUGH: usize = 8;
 /// rows from lines that are free, and with an end, because they take the places of other accounts.
 const ENOUGH_FOR_TRUNKS: usize = 64;
 
+/// Rows of a lane that are claimed at a time.
+pub(super) const CLAIM: usize = 64;
+
 /// Rows that wait, in the order in which they are to be tried.
 #[derive(Default)]
 pub(crate) struct Waiting {
@@ -27,6 +30,34 @@ pub(crate) struct Waiting {
     /// In which turn an account that waits was served last.
     served: HashMap<AccountId, u64>,
     turn: u64,
+    batch_claims: RecentClaims,
+}
+
+/// Rows claimed in the current second and in the one before.
+#[derive(Default)]
+struct RecentClaims {
+    second: i64,
+    rows: [usize; 2],
+}
+
+impl RecentClaims {
+    fn at(&self, now: Micros) -> [usize; 2] {
+        match now.0 / 1_000_000 - self.second {
+            0 => self.rows,
+            1 => [0, self.rows[0]],
+            _ => [0, 0],
+        }
+    }
+
+    fn add(&mut self, now: Micros) {
+        let [current, before] = self.at(now);
+        *self = Self { second: now.0 / 1_000_000, rows: [current + 1, before] };
+    }
+
+    /// How many rows to claim next, while so many still wait.
+    fn next(&self, now: Micros, waiting: usize) -> usize {
+        self.at(now).iter().sum::<usize>().saturating_sub(waiting).clamp(ENOUGH, CLAIM)
+    }
 }
 
 /// One row that waits.
@@ -47,11 +78,14 @@ impl Waiter {
 }
 
 impl Waiting {
-    /// How many more rows of each lane may be claimed.
-    pub(crate) fn room(&self) -> [usize; AttemptLane::ALL.len()] {
+    /// How many rows of each lane the next claim may take. Batch rows are claimed no faster than they
+    /// leave, because a batch that starts later cannot pass the rows that wait here.
+    pub(crate) fn room(&self, now: Micros) -> [usize; AttemptLane::ALL.len()] {
         AttemptLane::ALL.map(|lane| {
             let rows = self.rows.iter().filter(|row| row.attempt.queued.lane == lane).count();
-            CAPACITY.saturating_sub(rows)
+            let is_batch = lane == AttemptLane::Batch;
+            let claim = if is_batch { self.batch_claims.next(now, rows) } else { CLAIM };
+            CAPACITY.saturating_sub(rows).min(claim)
         })
     }
 
@@ -90,6 +124,14 @@ impl Waiting {
         if self.rows.is_empty() {
             self.served.clear();
         }
+    }
+
+    /// Adds a row that was just claimed.
+    pub(crate) fn claimed(&mut self, row: Waiter, now: Micros) {
+        if row.attempt.queued.lane == AttemptLane::Batch {
+            self.batch_claims.add(now);
+        }
+        self.put(row);
     }
 
     /// Keeps a row for the next round.
@@ -162,6 +204,17 @@ mod tests {
             let waiters = (0..rows).map(|_| (AttemptLane::Notice, &account, for_trunks));
             assert_eq!(saturated(waiters).len(), expected, "{rows} {for_trunks}");
         }
+    }
+
+    #[test]
+    fn batch_claims_follow_the_rate_at_which_rows_leave() {
+        let (mut claims, start) = (RecentClaims::default(), Micros(7_000_000));
+        assert_eq!(claims.next(start, 0), ENOUGH);
+        (0..30).for_each(|_| claims.add(start));
+        assert_eq!([0, 10, 30].map(|waiting| claims.next(start, waiting)), [30, 20, ENOUGH]);
+        (0..40).for_each(|_| claims.add(start.plus_ms(1_000)));
+        let later = [1_000, 2_000, 3_000].map(|ms| claims.next(start.plus_ms(ms), 0));
+        assert_eq!(later, [CLAIM, 40, ENOUGH]);
     }
 
     #[test]

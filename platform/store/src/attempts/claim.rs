@@ -2,7 +2,8 @@ use sea_orm::{ConnectionTrait, EntityTrait, FromQueryResult, Statement, Value as
 use yunling_domain::{AccountId, CallId, Micros, NodeNumber};
 
 use super::{Attempt, AttemptLane, Outlook, outlook, read_all};
-use crate::{StoreError, backend::among, entity::attempt::Entity};
+use crate::backend::{self, among, values};
+use crate::{StoreError, entity::attempt::Entity};
 
 /// How long a row that is due waits for the node that it is pinned to.
 const PINNED_MS: i64 = 1_500;
@@ -19,7 +20,30 @@ pub async fn pin(
 ) -> Result<(), StoreError> {
     let sql = "UPDATE attempt SET node = ? WHERE call_id = ? AND account = ? AND state = 0";
     let values = vec![node.into(), call.as_str().into(), account.as_str().into()];
-    crate::backend::execute(tx, sql, values).await.map(drop)
+    backend::execute(tx, sql, values).await.map(drop)
+}
+
+/// Reorders the queued rows of an account's batches and campaigns so that they take turns. Call it
+/// after adding rows, due at `now`, for one that had none: they would wait behind all the others.
+///
+/// # Errors
+/// Those of a write.
+pub async fn interleave(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    now: Micros,
+) -> Result<(), StoreError> {
+    const DUE: &str =
+        "SELECT id FROM attempt WHERE state = 0 AND lane = 2 AND account = ? AND due_at";
+    let picked = among(tx.get_database_backend(), "id", &format!("{DUE} <= ?"));
+    let sql = format!(
+        "UPDATE attempt SET due_at = ? + turn FROM (SELECT id AS turn_id, \
+         ROW_NUMBER() OVER (PARTITION BY request_id ORDER BY due_at, id) AS turn \
+         FROM attempt WHERE {picked}) AS turns WHERE id = turn_id AND EXISTS ({DUE} < ?)"
+    );
+    // Turns are microseconds apart, and all stay due.
+    let (first, account) = (now.plus_ms(-10), account.as_str());
+    backend::execute(tx, &sql, values![first.0, account, now.0, account, now.0]).await.map(drop)
 }
 
 /// What a dispatcher asks for.
@@ -226,5 +250,5 @@ pub(super) async fn count_queued(
 
 /// Writes `?` as the backend wants its parameters.
 fn statement(connection: &impl ConnectionTrait, sql: &str, values: Vec<SqlValue>) -> Statement {
-    crate::backend::statement(connection.get_database_backend(), sql, values)
+    backend::statement(connection.get_database_backend(), sql, values)
 }

@@ -20,7 +20,7 @@ use serde_json::Value;
 use yunling_domain::conversation::centre::LegInfo;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
 
-pub use claim::pin;
+pub use claim::{interleave, pin};
 pub use dialling::{Invite, Reply, mark_all_invited, mark_answered, mark_invited, mark_ringing};
 pub(crate) use finish::end_all;
 pub use finish::{Ending, finish_attempt, finish_attempts};

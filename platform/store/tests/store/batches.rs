@@ -197,6 +197,31 @@ async fn a_batch_is_cancelled_whose_account_is_gone() {
 }
 
 #[tokio::test]
+async fn a_later_batch_takes_turns_with_the_queued_rows_of_its_account() {
+    let database = TestDatabase::fresh().await;
+    let store = &database.store;
+    let later = NOON.plus_ms(5_000);
+    for (tenant, name, due_at) in
+        [("a", "1", NOON), ("b", "2", NOON), ("a", "3", PARKED), ("a", "4", later)]
+    {
+        ready(store, tenant, name, 3).await;
+        let rows =
+            [1, 2, 3].map(|n| NewAttempt { due_at, ..queued(tenant, name, &format!("{name}{n}")) });
+        write!(store, |tx| attempts::insert(tx, &rows)).unwrap();
+    }
+    let tenant = account("a");
+    write!(store, |tx| attempts::interleave(tx, &tenant, later)).unwrap();
+
+    let wanted = crate::rows::claim(later, 20);
+    let due = write!(store, |tx| attempts::platform_side::claim_due(tx, &wanted)).unwrap().due;
+    let (own, other): (Vec<_>, Vec<_>) =
+        due.into_iter().map(|row| row.queued).partition(|row| row.account == account("a"));
+    let order: Vec<_> = own.iter().map(|row| row.call_id.as_str()).collect();
+    assert_eq!(order, ["CA11", "CA41", "CA12", "CA42", "CA13", "CA43"]);
+    assert_eq!(other.iter().map(|row| row.due_at).collect::<Vec<_>>(), [NOON; 3]);
+}
+
+#[tokio::test]
 async fn a_held_row_is_parked_only_while_its_batch_is_paused() {
     let database = TestDatabase::fresh().await;
     let store = &database.store;
