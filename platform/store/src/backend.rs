@@ -75,8 +75,8 @@ fn pad(mut values: Vec<Value>, empty: &[Value]) -> (String, Vec<Value>) {
     (vec![row; padded].join(", "), values)
 }
 
-/// Runs an `UPDATE … FROM given`, where `given` has these `columns` and `rows`, and returns the `id`
-/// of each changed row. It must join on a column, so that it passes over the padding of nulls.
+/// Runs an `UPDATE … FROM given WHERE …`, where `given` has these `columns` and `rows`, and returns the
+/// `id` of each changed row. The condition that `id` equals the column `new_id` is added.
 pub(crate) async fn update_from<K: TryGetableMany + Eq + Hash, const COLUMNS: usize>(
     tx: &impl ConnectionTrait,
     columns: &str,
@@ -86,7 +86,13 @@ pub(crate) async fn update_from<K: TryGetableMany + Eq + Hash, const COLUMNS: us
     let Some(first) = rows.first() else { return Ok(HashSet::new()) };
     let empty = first.each_ref().map(Value::as_null);
     let (rows, values) = self::rows(rows.into_iter(), &empty);
-    let sql = format!("WITH given ({columns}) AS (VALUES {rows}) {update} RETURNING id");
+    let join = match tx.get_database_backend() {
+        // An equality allows a hash join over the whole table. PostgreSQL chooses it while the table is
+        // small, and keeps the plan as the table grows.
+        DbBackend::Postgres => "id BETWEEN new_id AND new_id",
+        _ => "id = new_id",
+    };
+    let sql = format!("WITH given ({columns}) AS (VALUES {rows}) {update} AND {join} RETURNING id");
     Ok(query(tx, &sql, values).await?.into_iter().collect())
 }
 

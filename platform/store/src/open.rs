@@ -340,13 +340,17 @@ pub(crate) async fn postgres_listener(
     listening.await.map_err(|error| StoreError::from_sqlx(&error))
 }
 
+/// The writer finds its rows by index. A prepared plan that scans a table while it is small would be
+/// kept as the table grows. A scan that cannot be avoided then seems costly enough for JIT compilation.
+const WRITER_PLANS: &str = " SET enable_seqscan = off; SET jit = off;";
+
 /// One connection of a PostgreSQL writer, which finds out by itself when it is lost.
 pub(crate) fn postgres_connector(server: &PgConnectOptions, limit_ms: u64) -> Connector {
     let options = named(server);
     Connector::new(move || {
         let options = options.clone();
         Box::pin(async move {
-            let pool = pool_with(limits(Use::Write { limit_ms }))
+            let pool = pool_with(limits(Use::Write { limit_ms }) + WRITER_PLANS)
                 .max_connections(1)
                 .idle_timeout(None)
                 .max_lifetime(None)

@@ -77,7 +77,7 @@ pub async fn mark_all_invited(
         rows,
         "UPDATE attempt SET state = 2, invited_at = new_at, trunk = new_trunk, try_no = new_try, \
          from_number = new_from, rule = new_rule FROM given \
-         WHERE id = new_id AND account || '' = new_account AND node || '' = new_node \
+         WHERE account || '' = new_account AND node || '' = new_node \
          AND (+state = 1 AND cancelled_at IS NULL OR +state = 2 AND try_no < new_try)",
     );
     let marked: HashSet<i64> = marked.await?;
@@ -135,7 +135,7 @@ async fn mark_replies(
          state = CASE WHEN new_answered_at IS NULL THEN state ELSE 3 END, \
          answered_at = COALESCE(new_answered_at, answered_at), \
          dialog = COALESCE(new_dialog, dialog) FROM given \
-         WHERE id = new_id AND account || '' = new_account \
+         WHERE account || '' = new_account \
          AND (+state = 2 OR +state = 3 AND new_answered_at IS NULL)",
     );
     let marked: HashSet<i64> = marked.await?;

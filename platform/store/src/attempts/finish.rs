@@ -62,7 +62,7 @@ pub async fn finish_attempts(
         "new_id, new_account, new_at",
         rows,
         "UPDATE attempt SET state = 4, ended_at = COALESCE(ended_at, new_at), lease_until = NULL \
-         FROM given WHERE id = new_id AND account || '' = new_account AND +state <> 4",
+         FROM given WHERE account || '' = new_account AND +state <> 4",
     );
     let mut ended: HashSet<i64> = ended.await?;
     let (mut firsts, mut cdrs, mut stories, mut events) =

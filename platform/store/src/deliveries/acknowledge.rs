@@ -1,6 +1,6 @@
 //! Acknowledged callbacks, many at once: each statement goes to the database and back, and that is most
 //! of what a callback costs.
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 
 use sea_orm::{ConnectionTrait, EntityTrait, QueryFilter, Value, sea_query::Expr};
 
@@ -35,21 +35,18 @@ pub async fn acknowledge(
     if told.is_empty() {
         return Ok(());
     }
-    let rows = told.iter().map(|one| {
+    let mut rows: Vec<[Value; 4]> = Vec::new();
+    for one in told {
         let at = one.attempt.at;
         let end = at.plus_ms(one.attempt.latency_ms.into());
-        [one.id.as_str().into(), one.version.into(), at.0.into(), end.0.into()]
-    });
-    let (rows, values) =
-        backend::rows(rows, &["".into(), 0_i64.into(), 0_i64.into(), 0_i64.into()]);
+        rows.push([one.id.as_str().into(), one.version.into(), at.0.into(), end.0.into()]);
+    }
     // The plus keeps SQLite from walking through all that waits, by the index of `state = 0`.
-    let sql = format!(
-        "WITH told (told_id, told_version, told_at, told_end) AS (VALUES {rows}) \
-         UPDATE delivery SET state = 1, version = version + 1, tries = tries + 1, next_at = told_at, \
-         delivered_at = told_end FROM told \
-         WHERE id = told_id AND version = told_version AND +state = 0"
-    );
-    tx.execute_raw(backend::statement(tx.get_database_backend(), &sql, values)).await?;
+    let update = "UPDATE delivery SET state = 1, version = version + 1, tries = tries + 1, \
+                  next_at = new_at, delivered_at = new_end FROM given \
+                  WHERE version = new_version AND +state = 0";
+    let _: HashSet<String> =
+        backend::update_from(tx, "new_id, new_version, new_at, new_end", rows, update).await?;
 
     let attempts: Vec<_> = told.iter().map(|one| (one.id.as_str(), &one.attempt)).collect();
     keep(tx, &attempts).await?;

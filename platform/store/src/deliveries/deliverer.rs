@@ -270,24 +270,25 @@ pub async fn claim(
     read: &[(&str, i64)],
     until: Micros,
 ) -> Result<HashSet<String>, StoreError> {
-    if read.is_empty() {
-        return Ok(HashSet::new());
-    }
     // In the same order on every node: two that want the same ones wait for each other, and no more.
     let mut read = read.to_vec();
     read.sort_unstable();
-    let wanted = read.iter().map(|(id, version)| [(*id).into(), (*version).into()]);
-    let (rows, mut values) = backend::rows(wanted, &["".into(), 0_i64.into()]);
+    set_due(tx, read.into_iter().map(|(id, version)| (id, version, until)).collect()).await
+}
+
+/// Sets when each is due, if it still has that version. Returns those that were changed.
+async fn set_due(
+    tx: &impl ConnectionTrait,
+    deliveries: Vec<(&str, i64, Micros)>,
+) -> Result<HashSet<String>, StoreError> {
+    let mut rows: Vec<[sea_orm::Value; 3]> = Vec::new();
+    for (id, version, at) in deliveries {
+        rows.push([id.into(), version.into(), at.0.into()]);
+    }
     // The plus keeps SQLite from walking through all that waits, by the index of `state = 0`.
-    let sql = format!(
-        "WITH wanted (wanted_id, wanted_version) AS (VALUES {rows}) \
-         UPDATE delivery SET version = version + 1, next_at = ? FROM wanted \
-         WHERE id = wanted_id AND version = wanted_version AND +state = 0 RETURNING id"
-    );
-    values.push(until.0.into());
-    let statement = backend::statement(tx.get_database_backend(), &sql, values);
-    let taken = tx.query_all_raw(statement).await?;
-    taken.iter().map(|row| Ok(row.try_get("", "id")?)).collect()
+    let update = "UPDATE delivery SET version = version + 1, next_at = new_at FROM given \
+                  WHERE version = new_version AND +state = 0";
+    backend::update_from(tx, "new_id, new_version, new_at", rows, update).await
 }
 
 /// Undoes the claim of deliveries that were not sent. They are given as they were read before it.
@@ -295,15 +296,9 @@ pub async fn claim(
 /// # Errors
 /// Those of a write.
 pub async fn give_back(tx: &impl ConnectionTrait, unsent: &[Delivery]) -> Result<(), StoreError> {
-    let mut rows: Vec<[sea_orm::Value; 3]> = Vec::new();
-    for one in unsent {
-        rows.push([one.caused.id.as_str().into(), (one.version + 1).into(), one.next_at.0.into()]);
-    }
-    let update = "UPDATE delivery SET version = version + 1, next_at = new_at FROM given \
-                  WHERE id = new_id AND version = new_version AND +state = 0";
-    let _: HashSet<String> =
-        backend::update_from(tx, "new_id, new_version, new_at", rows, update).await?;
-    Ok(())
+    let rows =
+        unsent.iter().map(|one| (one.caused.id.as_str(), one.version + 1, one.next_at)).collect();
+    set_due(tx, rows).await.map(drop)
 }
 
 /// Stores an attempt that failed and what follows from it. The attempt is kept in any case; what

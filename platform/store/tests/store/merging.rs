@@ -1,6 +1,6 @@
 //! Writes of one kind share their statements, and each still has its own outcome.
 use futures_util::future::join_all;
-use sea_orm::ConnectionTrait;
+use sea_orm::{ConnectionTrait, DbBackend, Statement};
 use serde_json::json;
 use yunling_store::{
     DatabaseTransaction, Lane, Merge, StoreError, Urgency,
@@ -149,4 +149,29 @@ async fn each_attempt_of_a_statement_has_its_own_outcome() {
             assert_eq!(number(store, &sql).await, 1, "{sql}");
         }
     }
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL: the suite store_postgres runs it"]
+async fn a_merged_update_reads_only_its_rows_of_a_small_table() {
+    const READ: &str = "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables \
+                        WHERE relname = 'attempt'";
+    let database = TestDatabase::fresh().await;
+    let store = &database.store;
+    let mut replies = Vec::new();
+    for n in 0..60 {
+        let id = claimed(store, "a", &n.to_string()).await.id;
+        replies.push(Reply { account: account("a"), id, ring_at: Some(NOON), answer: None });
+    }
+    replies.truncate(20);
+    let read = write!(store, |tx| async {
+        let so_far = || async {
+            let statement = Statement::from_string(DbBackend::Postgres, READ);
+            tx.query_one_raw(statement).await?.unwrap().try_get_by_index::<i64>(0)
+        };
+        let before = so_far().await?;
+        Reply::write_all(tx, &replies).await?;
+        Ok(so_far().await? - before)
+    });
+    assert_eq!(read.unwrap(), 20);
 }
