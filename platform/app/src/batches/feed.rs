@@ -114,10 +114,12 @@ async fn queue(
     for (batch, share) in &plan {
         caller_ids.push(CallerIds::choose(app, batch, *share).await?);
     }
+    // Lines may stand idle until these rows are queued, and bulk work can wait for eight transactions.
+    let lane = if joining.is_empty() { Lane::Bulk } else { Lane::Record };
     let clerk = app.clone();
     app.store()
         .writer()
-        .write_patiently(Lane::Bulk, move |tx| {
+        .write_patiently(lane, move |tx| {
             Box::pin(async move {
                 let mut taken = Vec::new();
                 for ((batch, share), caller_ids) in plan.into_iter().zip(caller_ids) {
