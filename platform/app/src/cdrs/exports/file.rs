@@ -68,48 +68,39 @@ pub(super) async fn turn(
         return Ok(TurnEnd::Lost);
     }
     let path = path(app, export);
-    let (mut writing, mut reading, mut progress) = go_on(export, &path).await?;
-    let (mut pages, mut kept_at) = (0, Instant::now());
-    let mut source = Pages::new(app, export, *pace);
-    let mut page = match &reading {
-        Reading::From(after) => Some(source.read(after.as_ref()).await?),
-        Reading::Done => None,
-    };
-    while let Some(current) = page.take() {
-        pages += 1;
-        progress.records += current.len();
-        progress.reached_at = current.reached_at.or(progress.reached_at);
-        let next = current.next.clone();
-        reading = next.clone().map_or(Reading::Done, |next| Reading::From(Some(next)));
-        let is_last_of_turn = pages >= pace.pages || app.is_draining();
-        // While one page is written the next is read.
-        let (composer, account) = (app.clone(), export.ordered.account.clone());
-        let write = writing.on_a_thread(move |writing| {
-            writing.sheet.write(&mut writing.out, &current.records(&composer, &account))
-        });
-        let following = async {
-            match next.filter(|_| !is_last_of_turn) {
-                Some(next) => source.read(Some(&next)).await.map(Some),
-                None => Ok(None),
+    let (mut writing, reading, mut progress) = go_on(export, &path).await?;
+    if let Reading::From(after) = reading {
+        let mut pages = Pages::read(app, &export.ordered, after, *pace);
+        let mut kept_at = Instant::now();
+        for count in 1.. {
+            let page = pages.next().await?;
+            progress.records += page.len();
+            progress.reached_at = page.reached_at.or(progress.reached_at);
+            let reading = page.next.clone().map_or(Reading::Done, |next| Reading::From(Some(next)));
+            let is_done = reading == Reading::Done;
+            let is_last_of_turn = count >= pace.pages || app.is_draining();
+            let (composer, account) = (app.clone(), export.ordered.account.clone());
+            let write = move |writing: &mut Writing| {
+                writing.sheet.write(&mut writing.out, &page.records(&composer, &account))
+            };
+            writing = writing.on_a_thread(write).await?.0;
+            if is_last_of_turn || is_done || kept_at.elapsed() >= pace.checkpoint {
+                writing = writing.sync().await?;
+                kept_at = Instant::now();
+                progress.octets = writing.out.octets();
+                let checkpoint = Checkpoint { reading, sheet: writing.sheet.clone() };
+                progress.checkpoint = serde_json::to_value(checkpoint).ok();
+                if !turn::keep(app, export, holder, &progress).await? {
+                    let_go(app, export).await;
+                    return Ok(TurnEnd::Lost);
+                }
             }
-        };
-        let (written, following) = tokio::join!(write, following);
-        writing = written?.0;
-        let is_done = reading == Reading::Done;
-        if is_last_of_turn || is_done || kept_at.elapsed() >= pace.checkpoint {
-            writing = writing.sync().await?;
-            kept_at = Instant::now();
-            progress.octets = writing.out.octets();
-            let checkpoint = Checkpoint { reading: reading.clone(), sheet: writing.sheet.clone() };
-            progress.checkpoint = serde_json::to_value(checkpoint).ok();
-            if !turn::keep(app, export, holder, &progress).await? {
-                let_go(app, export).await;
-                return Ok(TurnEnd::Lost);
+            if is_done {
+                break;
             }
-        }
-        page = following?;
-        if page.is_none() && !is_done {
-            return Ok(TurnEnd::GoesOn(app.clock().now()));
+            if is_last_of_turn {
+                return Ok(TurnEnd::GoesOn(app.clock().now()));
+            }
         }
     }
     let (writing, ()) = writing.on_a_thread(|writing| writing.sheet.end(&mut writing.out)).await?;

@@ -3,11 +3,12 @@
 use super::turn::Pace;
 use crate::App;
 use crate::cdrs::compose::{self, Around, Visibility};
+use tokio::sync::mpsc;
 use yunling_domain::cdr::CdrObject;
 use yunling_domain::{AccountId, Micros};
 use yunling_store::calls::Cdr;
 use yunling_store::cdrs::{self, Found, Part};
-use yunling_store::exports::Export;
+use yunling_store::exports::NewExport;
 use yunling_store::{Cursor, StoreError};
 
 pub(super) struct Page {
@@ -28,46 +29,60 @@ impl Page {
     }
 }
 
-pub(super) struct Pages<'a> {
-    app: &'a App,
-    export: &'a Export,
-    pace: Pace,
-    /// The rows behind the last page's `next`.
-    ahead: Option<Found>,
+/// Two tasks read ahead, on a connection each: one finds a page's rows, the other looks up the rest.
+/// They end after the last page, after an error, or when this is dropped.
+pub(super) struct Pages(mpsc::Receiver<Result<Page, StoreError>>);
+
+impl Pages {
+    pub(super) fn read(app: &App, ordered: &NewExport, after: Option<Cursor>, pace: Pace) -> Self {
+        let ((found_to, found), (pages_to, pages)) = (mpsc::channel(1), mpsc::channel(1));
+        tokio::spawn(find(app.clone(), ordered.clone(), after, pace, found_to));
+        tokio::spawn(complete(app.clone(), ordered.clone(), found, pages_to));
+        Self(pages)
+    }
+
+    /// Must not be called again after a page without `next`.
+    pub(super) async fn next(&mut self) -> Result<Page, StoreError> {
+        let stopped = || Err(StoreError::Panicked("the export's reader stopped".to_owned()));
+        self.0.recv().await.unwrap_or_else(stopped)
+    }
 }
 
-impl<'a> Pages<'a> {
-    pub(super) fn new(app: &'a App, export: &'a Export, pace: Pace) -> Self {
-        Self { app, export, pace, ahead: None }
+async fn find(
+    app: App,
+    ordered: NewExport,
+    mut after: Option<Cursor>,
+    pace: Pace,
+    to: mpsc::Sender<Result<Found, StoreError>>,
+) {
+    loop {
+        let (limit, scanned_rows) = (pace.records, pace.scanned_rows);
+        let part = Part { after: after.as_ref(), limit, skip: 0, scanned_rows };
+        let found =
+            cdrs::find(app.store().reader(), &ordered.account, &ordered.filter, &part).await;
+        after = found.as_ref().ok().and_then(|found| found.next.clone());
+        if to.send(found).await.is_err() || after.is_none() {
+            return;
+        }
     }
+}
 
-    /// Reads the page behind `after`, which must be the last page's `next` if there was one. The rows
-    /// of the page after it are read at the same time, on another connection.
-    pub(super) async fn read(&mut self, after: Option<&Cursor>) -> Result<Page, StoreError> {
-        let Found { rows, next, scanned_until } = match self.ahead.take() {
-            Some(found) => found,
-            None => self.find(after).await?,
+async fn complete(
+    app: App,
+    ordered: NewExport,
+    mut from: mpsc::Receiver<Result<Found, StoreError>>,
+    to: mpsc::Sender<Result<Page, StoreError>>,
+) {
+    let sight = Visibility { numbers: ordered.sees_numbers, recordings: ordered.sees_recordings };
+    while let Some(found) = from.recv().await {
+        let page = async {
+            let Found { rows, next, scanned_until } = found?;
+            let around = compose::look_around(&app, &ordered.account, sight, &rows).await?;
+            let reached_at = scanned_until.or(rows.last().map(|row| row.started_at));
+            Ok(Page { rows, around, reached_at, next })
         };
-        let ordered = &self.export.ordered;
-        let sight =
-            Visibility { numbers: ordered.sees_numbers, recordings: ordered.sees_recordings };
-        let ahead = async {
-            match &next {
-                Some(next) => self.find(Some(next)).await.map(Some),
-                None => Ok(None),
-            }
-        };
-        let around = compose::look_around(self.app, &ordered.account, sight, &rows);
-        let (ahead, around) = tokio::join!(ahead, around);
-        let around = around?;
-        self.ahead = ahead?;
-        let reached_at = scanned_until.or(rows.last().map(|row| row.started_at));
-        Ok(Page { rows, around, reached_at, next })
-    }
-
-    async fn find(&self, after: Option<&Cursor>) -> Result<Found, StoreError> {
-        let (ordered, pace) = (&self.export.ordered, self.pace);
-        let part = Part { after, limit: pace.records, skip: 0, scanned_rows: pace.scanned_rows };
-        cdrs::find(self.app.store().reader(), &ordered.account, &ordered.filter, &part).await
+        if to.send(page.await).await.is_err() {
+            return;
+        }
     }
 }

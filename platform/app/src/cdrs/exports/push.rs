@@ -39,8 +39,8 @@ pub(super) async fn turn(
     let mut checkpoint: Checkpoint =
         stored.and_then(|stored| serde_json::from_value(stored).ok()).unwrap_or_default();
     let ordered = &export.ordered;
-    let records = pace.records.min(MAX_RECORDS as u64);
-    let mut pages = Pages::new(app, export, Pace { records, ..*pace });
+    let pace = Pace { records: pace.records.min(MAX_RECORDS as u64), ..*pace };
+    let mut pages = None;
     for _ in 0..pace.pages {
         let now = app.clock().now();
         if app.is_draining() {
@@ -49,7 +49,8 @@ pub(super) async fn turn(
         if is_far_ahead(app, export, checkpoint.callbacks).await? {
             return Ok(TurnEnd::GoesOn(now.plus_ms(WAIT_MS)));
         }
-        let page = pages.read(checkpoint.after.as_ref()).await?;
+        let start = || Pages::read(app, ordered, checkpoint.after.clone(), pace);
+        let page = pages.get_or_insert_with(start).next().await?;
         let mut callbacks = Vec::new();
         for (application, records) in by_application(&page.records(app, &ordered.account)) {
             let Some(url) = url(app, &ordered.account, &application) else { continue };

@@ -21,6 +21,9 @@ use yunling_store::exports::{ExportFormat, PlainFormat};
 /// What makes spreadsheets read UTF-8: without it Excel takes Chinese for another encoding.
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 
+/// Enough for most records, so that a page's text is not copied as it grows.
+const CSV_RECORD_BYTES: usize = 512;
+
 /// A file in the making.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -65,7 +68,7 @@ impl Sheet {
     pub(super) fn write(&mut self, out: &mut Out, records: &[CdrObject]) -> io::Result<()> {
         match self {
             Self::Csv => {
-                let mut text = String::new();
+                let mut text = String::with_capacity(records.len() * CSV_RECORD_BYTES);
                 for record in records {
                     for row in columns::rows(record) {
                         csv::push_record(&mut text, row);
