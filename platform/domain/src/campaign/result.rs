@@ -114,6 +114,11 @@ impl CallResult {
             // Q.850 17: user busy; RFC 3261 §21.4.24, §21.6.1.
             (_, Some(17), ..) | (_, _, Some(486 | 600), _) => Self::Busy,
             (_, _, _, Fault::Client) => Self::NoSuchNumber,
+            (_, Some(21), _, Fault::Callee) => Self::Declined,
+            // Switched off or out of coverage, which a retry may overcome.
+            (_, Some(20), _, Fault::Callee) | (_, _, Some(480 | 487), Fault::Callee) => {
+                Self::NoAnswer
+            }
             (_, _, _, Fault::Callee) => Self::Declined,
             _ => Self::Failed,
         }
@@ -282,6 +287,8 @@ mod tests {
             rule: Some("passed"),
         };
         let ours = |end| CallFacts { fault: Fault::Platform, sip_code: None, end, ..failed };
+        let callee =
+            |code, q850| CallFacts { sip_code: Some(code), q850, fault: Fault::Callee, ..failed };
         let not_dialled = CallFacts { dialled: false, sip_code: None, ..failed };
         let cases = [
             (CallFacts { answered: true, reason: None, ..failed }, CallResult::Answered),
@@ -300,6 +307,9 @@ mod tests {
                 CallFacts { sip_code: Some(404), fault: Fault::Client, ..failed },
                 CallResult::NoSuchNumber,
             ),
+            (callee(480, None), CallResult::NoAnswer),
+            (callee(500, Some(20)), CallResult::NoAnswer),
+            (callee(480, Some(21)), CallResult::Declined),
             (failed, CallResult::Failed),
             (ours(Some(EndKind::Rejected)), CallResult::Failed),
             (ours(Some(EndKind::Cancelled)), CallResult::Failed),
