@@ -258,6 +258,11 @@ fn talk_finished(bye_type: ByeType, by: EndedBy) -> Words {
             ("主叫在被叫接听前挂机", "the caller hung up before the callee answered")
         }
         ByeType::CalleeNotAnswered => ("被叫未接通", "the callee did not answer"),
+        ByeType::CallerHungUp | ByeType::CalleeHungUp
+            if !matches!(by, EndedBy::Caller | EndedBy::Callee) =>
+        {
+            ("已接通", "answered")
+        }
         ByeType::CallerHungUp => ("主叫挂机", "the caller hung up"),
         ByeType::CalleeHungUp => ("被叫挂机", "the callee hung up"),
         ByeType::TimeLimit => ("达到最大时长", "maximum duration reached"),
