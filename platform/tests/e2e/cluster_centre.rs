@@ -3,6 +3,7 @@
 #![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
 
 use futures_util::{SinkExt as _, StreamExt as _};
+use reqwest::Method;
 use serde_json::{Value, json};
 use tokio::net::TcpStream;
 use tokio_tungstenite::tungstenite::Message;
@@ -10,11 +11,13 @@ use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::{MaybeTlsStream, WebSocketStream};
 
 use crate::support::agent::Agent;
+use crate::support::bot::{BOT_HZ, Bot};
 use crate::support::centre::{self, A, B, CUSTOMERS, MUSIC, Seat, conversation, dial};
 use crate::support::ear::{Ear as _, connected};
 use crate::support::handsets::CALLER_HZ;
 use crate::support::node::Node;
 use crate::support::postgres::Server;
+use crate::support::records::text;
 use crate::support::talks::TalkWorld;
 use crate::support::tenant::APPID;
 use crate::support::{LOOK, PATIENCE};
@@ -174,4 +177,29 @@ async fn a_dead_homes_agents_work_on_and_none_gets_a_second_call() {
     let waiting = dial(&world, 2, json!({ "address": second.sip() })).await;
     waiting.has_heard(MUSIC.hz).await;
     assert_eq!(a.count("invite"), 1, "the agent in the dead node's call stays busy");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn another_node_starts_and_stops_a_media_stream() {
+    let (server, bot) = (Server::start().await, Bot::start().await);
+    let (TalkWorld { world, .. }, _second) = &two_nodes(&server).await;
+    let caller = dial(world, 0, json!({})).await;
+    caller.has_heard(MUSIC.hz).await;
+    let talk = conversation(world, "from", CUSTOMERS[0]).await;
+    let streams = format!("/api/v1/conversations/{}/streams", talk.sid);
+
+    let started = world.api.send(Method::POST, &streams, Some(&json!({ "url": bot.url() }))).await;
+    assert_eq!(started.status, 201, "{started:?}");
+    let session = bot.session(0).await;
+    session.hears("inbound", CALLER_HZ).await;
+    session.say(100, "long");
+    caller.hears_only(&[BOT_HZ]).await;
+
+    session.send(json!({ "event": "clear" }));
+    let stop = format!("{streams}/{}/stop", text(&started.body, "streamSid"));
+    let to = json!({ "to": { "queue": "support" } });
+    assert_eq!(world.api.send(Method::POST, &stop, Some(&to)).await.status, 204);
+    session.wait_for("stop", 0).await;
+    caller.hears_only(&[MUSIC.hz]).await;
+    assert_eq!(bot.connections(), 1);
 }
