@@ -2,6 +2,7 @@
 
 use super::turn::Pace;
 use crate::App;
+use crate::background::Undone;
 use crate::cdrs::compose::{self, Around, Visibility};
 use tokio::sync::mpsc;
 use yunling_domain::cdr::CdrObject;
@@ -43,7 +44,7 @@ impl Pages {
 
     /// Must not be called again after a page without `next`.
     pub(super) async fn next(&mut self) -> Result<Page, StoreError> {
-        let stopped = || Err(StoreError::Panicked("the export's reader stopped".to_owned()));
+        let stopped = || Err(StoreError::Panicked(Undone.to_string()));
         self.0.recv().await.unwrap_or_else(stopped)
     }
 }
