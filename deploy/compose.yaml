@@ -15,6 +15,8 @@ services:
     stop_grace_period: 60s
     init: true
     read_only: true
+    # For the temporary files of SQLite and `yunling doctor`.
+    tmpfs: ["/tmp:mode=1777"]
     cap_drop: [ALL]
     security_opt: ["no-new-privileges:true"]
     ulimits: { nofile: 65536 }
