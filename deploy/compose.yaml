@@ -2,10 +2,12 @@
 #     docker compose -f deploy/compose.yaml run --rm yunling yunling init --email YOUR_EMAIL
 #     docker compose -f deploy/compose.yaml up
 # First set the SIP and RTP addresses in deploy/yunling.yaml.
+# docs/operations/install.md describes YUNLING_IMAGE and YUNLING_CA_BUNDLE.
 
 services:
   yunling:
-    image: debian:bookworm-slim
+    # The image needs bash, and a glibc at least as new as that of the build machine.
+    image: ${YUNLING_IMAGE:-debian:bookworm-slim}
     command: ["/usr/local/bin/yunling", "serve", "--config", "/etc/yunling/yunling.yaml"]
     # Host networking: a range of thousands of RTP ports does not go through a port mapping well,
     # and SIP must see the carriers' true addresses.
@@ -29,6 +31,8 @@ services:
       - .:/etc/yunling:ro
       # the host's trusted roots, for callbacks over https
       - /etc/ssl/certs:/etc/ssl/certs:ro
+      # For hosts such as RHEL, where that folder holds only links to files outside it.
+      - ${YUNLING_CA_BUNDLE:-/dev/null}:/etc/ssl/cert.pem:ro
       - data:/var/lib/yunling
     healthcheck:
       # the image has no curl; bash speaks enough HTTP
