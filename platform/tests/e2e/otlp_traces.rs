@@ -25,7 +25,11 @@ const PARENT: &str = "b7ad6b7169203331";
 const REQUEST: &str = "POST /Accounts/{accountSid}/VoiceNotices";
 
 async fn world(collector: &str) -> World {
-    let settings = json!({ "telemetry": { "otlp": collector, "service_name": "yunling-test" } });
+    let settings = json!({
+        "telemetry": { "otlp": collector, "service_name": "yunling-test" },
+        // An ordinary call logs nothing at `info`.
+        "log": { "filter": "info,yunling::calls::runtime=debug" },
+    });
     World::start(Plan { settings, ..Plan::default() }).await
 }
 
@@ -125,7 +129,8 @@ async fn a_notice_is_one_trace_from_the_customer_to_the_callback() {
     assert_eq!(attribute(&span, "http.response.status_code"), "200");
 
     let log = world.node.log();
-    assert!(log.contains(TRACE), "{log}");
+    let negotiated = log.lines().find(|line| line.contains("media negotiated"));
+    assert!(negotiated.is_some_and(|line| line.contains(TRACE)), "{log}");
     assert!(world.node.terminate().await.success());
 }
 
