@@ -5,6 +5,7 @@
 
 #![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
 
+use std::ops::Range;
 use std::time::Instant;
 
 use crate::support::handsets::{CALLEE_HZ, CALLER_HZ, EARLY_HZ, Handset, Handsets, THIRD_HZ};
@@ -30,6 +31,8 @@ const BEAT_MS: usize = 400;
 const APART_MS: usize = 20;
 /// Telephones that spoke later than this prove nothing: the jitter that a recording takes.
 const SPOKEN_LATE_MS: u64 = 30;
+/// How many rounds of calls may be placed to get one in which the phones were on time.
+const MAX_ROUNDS: usize = 10;
 
 fn samples(ms: usize) -> usize {
     ms * RATE_HZ / 1_000
@@ -108,8 +111,21 @@ async fn many_at_once_are_whole_and_aligned() {
     let soak = std::env::var_os("YUNLING_SOAK").is_some();
     let (talks, talk_s) = if soak { (100, 30) } else { (20, 6) };
     let TalkWorld { world, .. } = &TalkWorld::for_many().await;
+    // One pause of the machine makes every phone late, and then no call of that round is evidence.
+    for round in 0..MAX_ROUNDS {
+        let judged = record_at_once(world, round * talks..(round + 1) * talks, talk_s).await;
+        if judged * 2 >= talks {
+            return;
+        }
+    }
+    panic!("the machine is too busy for the telephones themselves");
+}
+
+/// Records these calls at once, and returns how many had punctual phones and were checked in full.
+async fn record_at_once(world: &World, numbers: Range<usize>, talk_s: usize) -> usize {
+    let talks = numbers.len();
     let fields = json!({ "record": 2, "maxDuration": talk_s });
-    let started: Vec<([Handset<'_>; 2], Talk<'_>)> = join_all((0..talks).map(async |at| {
+    let started: Vec<([Handset<'_>; 2], Talk<'_>)> = join_all(numbers.map(async |at| {
         let pair = pair(world, at, json!({})).await;
         let talk = Talk::start(world, &pair[0], &pair[1], &fields).await;
         (pair, talk)
@@ -137,7 +153,7 @@ async fn many_at_once_are_whole_and_aligned() {
         judged += 1;
     }
     println!("{judged} of {talks} at once: the sides are at most {} apart", seconds(worst));
-    assert!(judged * 2 >= talks, "the machine is too busy for the telephones themselves");
+    judged
 }
 
 /// `record`: from the callee's ringing, from its answer, or not at all.
