@@ -1,6 +1,6 @@
 //! A `yunling dev` for one suite: an empty database, a port of its own, and gone with the suite.
 
-use crate::process_tree;
+use crate::{process_tree, scratch};
 use anyhow::{Context, Result, bail};
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -26,7 +26,7 @@ pub(crate) struct DevServer {
 impl DevServer {
     /// Starts `binary dev` on a port that the system picks, and waits until it is ready.
     pub(crate) fn start(binary: &Path) -> Result<Self> {
-        let data = std::env::temp_dir().join(format!("yunling-suite-{}", std::process::id()));
+        let data = scratch::folder().join(format!("yunling-suite-{}", std::process::id()));
         let _ = std::fs::remove_dir_all(&data); // of a process that had our number before
         std::fs::create_dir_all(&data)
             .with_context(|| format!("cannot create {}", data.display()))?;

@@ -20,6 +20,7 @@ mod phonekit;
 mod postgres;
 mod process_tree;
 mod provision;
+mod scratch;
 mod script;
 mod sdk;
 mod suite;

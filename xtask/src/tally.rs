@@ -2,6 +2,9 @@
 
 use std::time::Duration;
 
+/// The most characters of a failure's cause that the summary repeats.
+const CAUSE_LENGTH: usize = 240;
+
 /// One test of a nextest run.
 #[derive(Debug, Default, Clone, PartialEq, Eq)]
 pub(crate) struct TestResult {
@@ -9,6 +12,8 @@ pub(crate) struct TestResult {
     pub(crate) name: String,
     pub(crate) passed: bool,
     pub(crate) took: Duration,
+    /// Where a failed test panicked, and the start of its message.
+    pub(crate) cause: String,
 }
 
 impl TestResult {
@@ -22,7 +27,18 @@ impl TestResult {
             name: name.trim().to_owned(),
             passed: status.trim() == "PASS",
             took: Duration::try_from_secs_f64(seconds.trim().parse().ok()?).ok()?,
+            cause: String::new(),
         })
+    }
+
+    /// Reads a line of a failed test's output, which follows its status line.
+    fn read_output(&mut self, line: &str) {
+        if self.cause.is_empty() {
+            let place = line.split_once(" panicked at ").map_or("", |(_, place)| place);
+            self.cause = place.rsplit('/').next().unwrap_or(place).to_owned();
+        } else if self.cause.ends_with(':') {
+            self.cause = shortened(&format!("{} {}", self.cause, line.trim()));
+        }
     }
 }
 
@@ -36,6 +52,8 @@ pub(crate) struct Tally {
     pub(crate) failures: Vec<String>,
     /// The individual Rust tests.
     pub(crate) tests: Vec<TestResult>,
+    /// The last exception that a script printed.
+    pub(crate) exception: Option<String>,
 }
 
 impl Tally {
@@ -43,7 +61,15 @@ impl Tally {
     pub(crate) fn read_line(&mut self, line: &str) {
         if let Some(test) = TestResult::parse(line) {
             self.count(test);
+        } else if let Some(test) = self.tests.last_mut().filter(|test| !test.passed) {
+            test.read_output(line);
         }
+    }
+
+    /// Why the Rust test of this name failed, if it said so.
+    pub(crate) fn cause(&self, name: &str) -> Option<&str> {
+        let test = self.tests.iter().find(|test| test.name == name && !test.cause.is_empty());
+        test.map(|test| test.cause.as_str())
     }
 
     /// Counts one Rust test.
@@ -59,7 +85,10 @@ impl Tally {
     /// The same for a script, which closes with `3 passed, 1 failed` and reports `FAILED NAME`.
     pub(crate) fn read_script_line(&mut self, line: &str) {
         if let Some(name) = line.strip_prefix("FAILED ") {
-            self.failures.push(name.to_owned());
+            let cause = self.exception.take().map(|exception| format!(": {exception}"));
+            self.failures.push(format!("{name}{}", cause.unwrap_or_default()));
+        } else if is_exception(line) {
+            self.exception = Some(shortened(line));
         } else if is_verdict(line) {
             self.passed += count_before(line, " passed");
             self.failed += count_before(line, " failed");
@@ -85,6 +114,15 @@ impl Tally {
     pub(crate) fn ran(&self) -> u64 {
         self.passed + self.failed
     }
+}
+
+fn shortened(text: &str) -> String {
+    text.chars().take(CAUSE_LENGTH).collect()
+}
+
+/// `AssertionError: …` from Python, or `AssertionError [ERR_ASSERTION]: …` from Node.js.
+fn is_exception(line: &str) -> bool {
+    line.split([' ', ':']).next().is_some_and(|word| word.ends_with("Error"))
 }
 
 /// `3 passed, 1 failed` or `3 passed, 1 failed, 2 skipped`, and nothing else.
@@ -150,6 +188,28 @@ mod tests {
         let mut tally = Tally::default();
         tally.read_script_line("FAILED a captcha: no answer");
         assert_eq!(tally.failures, ["a captcha: no answer"]);
+    }
+
+    #[test]
+    fn a_failure_keeps_its_first_cause() {
+        let mut tally = Tally::default();
+        for line in [
+            "        FAIL [  10.500s] (4/8) yunling::e2e gate::refuses",
+            "    thread 'gate::refuses' (71) panicked at platform/tests/e2e/gate.rs:12:5:",
+            "    expected 403",
+            "    thread 'other' panicked at platform/tests/e2e/other.rs:1:1:",
+            "        PASS [   0.012s] (5/8) yunling gate::allows",
+        ] {
+            tally.read_line(line);
+        }
+        assert_eq!(tally.cause("gate::refuses"), Some("gate.rs:12:5: expected 403"));
+        assert_eq!(tally.cause("gate::allows"), None);
+
+        let mut tally = Tally::default();
+        for line in ["AssertionError: 1 != 2", "    at main.mjs:3", "FAILED one", "FAILED two"] {
+            tally.read_script_line(line);
+        }
+        assert_eq!(tally.failures, ["one: AssertionError: 1 != 2", "two"]);
     }
 
     #[test]

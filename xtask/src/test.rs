@@ -4,7 +4,7 @@ use crate::postgres::{self, Server};
 use crate::suite::{self, Suite};
 use crate::tally::Tally;
 use crate::workspace::{Workspace, run};
-use crate::{console, nextest, packages, phonekit, provision, watched};
+use crate::{console, nextest, packages, phonekit, provision, scratch, watched};
 use anyhow::{Result, bail};
 use std::time::{Duration, Instant};
 
@@ -140,7 +140,9 @@ impl Test {
 
     fn env(&self, server: Option<&Server>) -> Vec<(&'static str, String)> {
         let database = server.map(|server| (postgres::VARIABLE, server.url()));
-        database.into_iter().chain(self.soak.then(|| ("YUNLING_SOAK", "1".to_owned()))).collect()
+        let soak = self.soak.then(|| ("YUNLING_SOAK", "1".to_owned()));
+        let scratch = ("TMPDIR", scratch::folder().display().to_string());
+        database.into_iter().chain(soak).chain([scratch]).collect()
     }
 
     fn limit(&self) -> Duration {
@@ -183,7 +185,8 @@ fn close(ran: &[Ran]) -> Result<()> {
     }
     for Ran { suite, tally, .. } in ran {
         for failure in &tally.failures {
-            println!("failed: {}: {failure}", suite.name);
+            let cause = tally.cause(failure).map(|cause| format!(": {cause}"));
+            println!("failed: {}: {failure}{}", suite.name, cause.unwrap_or_default());
         }
     }
     let skipped =
