@@ -12,12 +12,18 @@ use std::process::Command;
 const CONTENT: &[&str] = &[
     "deploy",
     "docs",
+    "examples",
+    "openapi/openapi.json",
+    "openapi/sdk",
     "ARCHITECTURE.md",
     "LICENSE",
     "README.md",
     "README.zh-CN.md",
     "CHANGELOG.md",
 ];
+
+/// What building and testing leave inside [`CONTENT`].
+const BUILT: [&str; 5] = ["__pycache__", "node_modules", "dist", "*.egg-info", ".venv"];
 
 /// Build and pack a release.
 #[derive(clap::Args)]
@@ -66,7 +72,7 @@ fn split_symbols(binary: &Path, name: &str, out: &Path) -> Result<(PathBuf, Path
 /// Packs the binary and [`CONTENT`] below one folder `name`. Names are sorted and owners and times
 /// fixed, so that equal content gives an equal archive.
 fn pack(root: &Path, binary: &Path, name: &str, out: &Path) -> Result<PathBuf> {
-    let stage = out.join(name);
+    let stage = std::path::absolute(out)?.join(name);
     if stage.exists() {
         std::fs::remove_dir_all(&stage)
             .with_context(|| format!("cannot clear {}", stage.display()))?;
@@ -74,13 +80,11 @@ fn pack(root: &Path, binary: &Path, name: &str, out: &Path) -> Result<PathBuf> {
     std::fs::create_dir_all(&stage)
         .with_context(|| format!("cannot create {}", stage.display()))?;
     run(Command::new("cp").arg(binary).arg(stage.join("yunling")))?;
-    for item in CONTENT {
-        run(Command::new("cp").args(["-R"]).arg(root.join(item)).arg(&stage))?;
-    }
+    run(Command::new("cp").args(["-R", "--parents"]).args(CONTENT).arg(&stage).current_dir(root))?;
     let archive = out.join(format!("{name}.tar.gz"));
     run(Command::new("tar")
         .args(["--sort=name", "--owner=0", "--group=0", "--numeric-owner", "--mtime=@0"])
-        .arg("--exclude=__pycache__")
+        .args(BUILT.map(|folder| format!("--exclude={folder}")))
         .args(["--use-compress-program", "gzip -9n", "--create", "--file"])
         .arg(&archive)
         .arg("--directory")
@@ -133,7 +137,10 @@ mod tests {
 
         assert!(first == second, "two archives of one content differ");
         let listing = String::from_utf8(listing.stdout).unwrap();
-        for wanted in ["yunling", "LICENSE", "README.md", "deploy/yunling.yaml", "docs/"] {
+        for wanted in ["yunling", "LICENSE", "README.md", "deploy/yunling.yaml", "docs/"]
+            .into_iter()
+            .chain(["examples/pipecat/", "openapi/openapi.json", "openapi/sdk/python/"])
+        {
             assert!(listing.contains(&format!("yunling-test/{wanted}\n")), "{wanted} in {listing}");
         }
     }
