@@ -36,6 +36,9 @@ const CODE_WORDS: [&str; 24] = [
     "id",
     "#",
 ];
+/// After one of these, what follows a number is not its unit: 验证码1234只在…, 致电95588人工服务.
+const SURE_CODE_WORDS: [&str; 9] =
+    ["验证码", "密码", "号码", "取件码", "尾号", "手机号", "热线", "分机", "致电"];
 /// A whole number of this many digits, without a unit, is a code or a phone number.
 const CODE_DIGITS: usize = 7;
 
@@ -201,7 +204,14 @@ impl Reader<'_> {
             || (length >= 3 && (is_named || after.starts_with(['室', '房'])))
             || parts.len() > 2
             || parts.iter().any(|part| part.len() >= CODE_DIGITS);
-        if !is_code || goes_on || is_money || has_unit(after) {
+        // 电话 and 拨打 also come before counts of calls, which are shorter than phone numbers.
+        let is_phone = (first.len() == 11 && first.starts_with('1'))
+            || (length >= 7 && first.starts_with('0'))
+            || (length >= 5 && ["电话", "拨打"].iter().any(|word| before.ends_with(word)));
+        let is_sure = is_phone || SURE_CODE_WORDS.iter().any(|word| before.ends_with(word));
+        let is_counted =
+            has_unit(after) && (!is_sure || after.starts_with(['元', '个', '次', '条']));
+        if !is_code || goes_on || is_money || is_counted {
             return None;
         }
         let parts = parts.iter().map(|part| self.say(Kind::Digits, part));
@@ -280,6 +290,10 @@ mod tests {
                 "致电零一零，八零零零一零零一或一三八零零一三八零零零",
             ),
             ("验证码是：１２３４", "验证码是：一二三四"),
+            ("13800138000张经理", "一三八零零一三八零零零张经理"),
+            ("请拨打95588人工服务", "请拨打九五五八八人工服务"),
+            ("验证码1234只在5分钟内有效", "验证码一二三四只在五分钟内有效"),
+            ("已拨打120人，号码300个", "已拨打一百二十人，号码三百个"),
             ("订单120件，第2件，共2件", "订单一百二十件，第二件，共两件"),
             ("人民路88号3-502室", "人民路八十八号三，五零二室"),
             ("航班CA1234，3-5天，涨3.5%", "航班CA一二三四，三到五天，涨百分之三点五"),
