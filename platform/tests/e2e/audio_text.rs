@@ -154,6 +154,25 @@ async fn a_stuck_provider_holds_no_line_and_delays_no_other_call() {
 }
 
 #[tokio::test]
+async fn a_campaign_that_waits_for_speech_delays_no_recorded_batch() {
+    let provider = HttpProvider::start().await;
+    let speech = merged(provider.settings(), &json!({ "timeout_s": 600 }));
+    let settings = merged(always(), &json!({ "speech": speech }));
+    let TalkWorld { world, .. } = &TalkWorld::start(settings, |_| {}).await;
+    let numbers: Vec<String> = (0..100).map(|index| format!("1380020{index:02}00")).collect();
+    let fields = saying(&format!("{HANGS}{{code}}"));
+    crate::support::campaign::start(&world.api, &numbers, &fields).await;
+    until("the provider is asked", || !provider.texts().is_empty()).await;
+    let plain = [callee(world, 0).await, callee(world, 1).await];
+    let fields = json!({ "times": 1, "contents": [{ "type": "voice", "content": PROMPT.name }] });
+    batch::send(&world.api, &plain.clone().map(|callee| callee.number), &fields).await;
+    for callee in &plain {
+        assert_eq!(heard(callee).await, [PROMPT.hz]);
+    }
+    assert!(numbers.iter().all(|number| world.carrier().count(number, "invite") == 0));
+}
+
+#[tokio::test]
 async fn flows_and_queues_speak_texts_or_their_fallbacks() {
     let provider = HttpProvider::start().await;
     let or =

@@ -319,6 +319,7 @@ async fn a_conversation_of_another_node_is_shown_and_cancelled_by_its_row() {
         limits: [2; 4],
         expired_limit: 0,
         skip: Vec::new(),
+        skip_requests: Vec::new(),
     };
     let writer = world.app.store().writer();
     let claimed =

@@ -148,6 +148,7 @@ async fn masked_numbers_stay_masked_in_stories_and_lists() {
         limits: [2; 4],
         expired_limit: 0,
         skip: Vec::new(),
+        skip_requests: Vec::new(),
     };
     let writer = world.app.store().writer();
     let claimed =

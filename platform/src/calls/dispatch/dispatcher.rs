@@ -191,6 +191,7 @@ impl Dispatcher {
             limits: room.map(|room| u32::try_from(room).unwrap_or(u32::MAX)),
             expired_limit: u32::try_from(CLAIM).unwrap_or(u32::MAX),
             skip: self.waiting.saturated(),
+            skip_requests: self.waiting.waiting_for_speech(),
         };
         if self.is_record_behind() {
             claim.expired_limit = 0;

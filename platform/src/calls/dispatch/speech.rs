@@ -78,7 +78,11 @@ impl Texts {
 
     /// Whether this is a single notice that still waits for its texts.
     pub(super) fn delay_notice(&self, row: &NewAttempt) -> bool {
-        row.lane == AttemptLane::Notice && matches!(self, Self::Pending(_))
+        row.lane == AttemptLane::Notice && self.are_pending()
+    }
+
+    pub(super) fn are_pending(&self) -> bool {
+        matches!(self, Self::Pending(_))
     }
 
     pub(super) fn into_speech(self) -> Speech {

@@ -3,7 +3,7 @@
 
 use std::collections::HashMap;
 
-use yunling_domain::{AccountId, Micros};
+use yunling_domain::{AccountId, Micros, RequestId};
 use yunling_store::attempts::{Attempt, AttemptLane};
 
 use super::admission::Full;
@@ -19,6 +19,8 @@ const ENOUGH: usize = 8;
 /// The same for rows whose trunks are all down: more, because they keep none of the account's other
 /// rows from lines that are free, and with an end, because they take the places of other accounts.
 const ENOUGH_FOR_TRUNKS: usize = 64;
+/// The same for batch rows that wait for speech. Each batch or campaign stops at [`ENOUGH`] itself.
+const ENOUGH_FOR_SPEECH: usize = 256;
 
 /// Rows of a lane that are claimed at a time.
 pub(super) const CLAIM: usize = 64;
@@ -75,6 +77,22 @@ impl Waiter {
     pub(super) fn new(attempt: Attempt, log: EventLog, until: Option<Micros>) -> Self {
         Self { attempt, log, until, waited_for: None, texts: Texts::default() }
     }
+
+    fn is_batch_without_speech(&self) -> bool {
+        self.attempt.queued.lane == AttemptLane::Batch && self.texts.are_pending()
+    }
+
+    /// How many rows of its account and lane may wait for the same thing.
+    fn allowance(&self) -> usize {
+        let for_trunks = self.waited_for.as_ref().is_some_and(Full::is_for_trunks);
+        if self.is_batch_without_speech() {
+            ENOUGH_FOR_SPEECH
+        } else if for_trunks || self.texts.are_pending() {
+            ENOUGH_FOR_TRUNKS
+        } else {
+            ENOUGH
+        }
+    }
 }
 
 impl Waiting {
@@ -91,13 +109,20 @@ impl Waiting {
 
     /// Accounts that have enough rows of a lane here.
     pub(crate) fn saturated(&self) -> Vec<(AttemptLane, AccountId)> {
-        let waiters = self.rows.iter().map(|row| {
-            // A notice that waits for its text keeps no other from a line either.
-            let for_trunks = row.waited_for.as_ref().is_some_and(Full::is_for_trunks)
-                || row.texts.delay_notice(&row.attempt.queued);
-            (row.attempt.queued.lane, &row.attempt.queued.account, for_trunks)
-        });
+        let waiters = self
+            .rows
+            .iter()
+            .map(|row| (row.attempt.queued.lane, &row.attempt.queued.account, row.allowance()));
         saturated(waiters)
+    }
+
+    /// Batches and campaigns that have enough rows waiting for the speech provider.
+    pub(crate) fn waiting_for_speech(&self) -> Vec<RequestId> {
+        let mut counts: HashMap<&RequestId, usize> = HashMap::new();
+        for row in self.rows.iter().filter(|row| row.is_batch_without_speech()) {
+            *counts.entry(&row.attempt.queued.request_id).or_default() += 1;
+        }
+        counts.into_iter().filter(|(_, rows)| *rows >= ENOUGH).map(|(id, _)| id.clone()).collect()
     }
 
     /// Takes all rows out in the order in which they are to be tried: by lane, within a lane the
@@ -158,18 +183,16 @@ impl Waiting {
     }
 }
 
-/// Whoever has enough among rows that wait, each for a line or for trunks to come up.
+/// The lanes and accounts that have used up an allowance. Each row comes with its own.
 fn saturated<'a>(
-    waiters: impl Iterator<Item = (AttemptLane, &'a AccountId, bool)>,
+    waiters: impl Iterator<Item = (AttemptLane, &'a AccountId, usize)>,
 ) -> Vec<(AttemptLane, AccountId)> {
-    let mut counts: HashMap<(AttemptLane, &AccountId), [usize; 2]> = HashMap::new();
-    for (lane, account, for_trunks) in waiters {
-        counts.entry((lane, account)).or_default()[usize::from(for_trunks)] += 1;
+    let mut counts: HashMap<(AttemptLane, &AccountId, usize), usize> = HashMap::new();
+    for waiter in waiters {
+        *counts.entry(waiter).or_default() += 1;
     }
-    let many = counts.into_iter().filter(|(_, [for_lines, for_trunks])| {
-        *for_lines >= ENOUGH || *for_trunks >= ENOUGH_FOR_TRUNKS
-    });
-    many.map(|((lane, account), _)| (lane, account.clone())).collect()
+    let full = counts.into_iter().filter(|((.., allowance), rows)| rows >= allowance);
+    full.map(|((lane, account, _), _)| (lane, account.clone())).collect()
 }
 
 /// A row's place in the order: its lane, the how manieth of its account it is there, and when that
@@ -198,11 +221,11 @@ mod tests {
     #[test]
     fn who_waits_for_trunks_has_an_end_too() {
         let account = AccountId::new("a");
-        for (rows, for_trunks, expected) in
-            [(7, false, 0), (8, false, 1), (63, true, 0), (64, true, 1)]
+        for (rows, allowance, expected) in
+            [(7, ENOUGH, 0), (8, ENOUGH, 1), (63, ENOUGH_FOR_TRUNKS, 0), (64, ENOUGH_FOR_TRUNKS, 1)]
         {
-            let waiters = (0..rows).map(|_| (AttemptLane::Notice, &account, for_trunks));
-            assert_eq!(saturated(waiters).len(), expected, "{rows} {for_trunks}");
+            let waiters = (0..rows).map(|_| (AttemptLane::Notice, &account, allowance));
+            assert_eq!(saturated(waiters).len(), expected, "{rows} {allowance}");
         }
     }
 

@@ -1,5 +1,5 @@
 use sea_orm::{ConnectionTrait, EntityTrait, FromQueryResult, Statement, Value as SqlValue};
-use yunling_domain::{AccountId, CallId, Micros, NodeNumber};
+use yunling_domain::{AccountId, CallId, Micros, NodeNumber, RequestId};
 
 use super::{Attempt, AttemptLane, Outlook, outlook, read_all};
 use crate::backend::{self, among, values};
@@ -61,6 +61,8 @@ pub struct Claim {
     pub expired_limit: u32,
     /// Accounts that have enough rows of a lane at a limit already: those rows stay where they are.
     pub skip: Vec<(AttemptLane, AccountId)>,
+    /// Batches and campaigns whose rows stay queued, while their account's other rows are claimed.
+    pub skip_requests: Vec<RequestId>,
 }
 
 impl Claim {
@@ -143,6 +145,12 @@ async fn take_lane(
         let first = claim.now.0.unsigned_abs() % accounts.len() as u64;
         accounts.rotate_left(usize::try_from(first).unwrap_or_default());
     }
+    let skipped = if lane == AttemptLane::Batch { &claim.skip_requests[..] } else { &[] };
+    let condition = format!(
+        "lane = ? AND account = ? AND due_at <= ? \
+         AND (node IS NULL OR node = ? OR due_at <= ?){} ORDER BY due_at, id",
+        " AND request_id <> ?".repeat(skipped.len())
+    );
     let mut taken: Vec<Vec<Attempt>> = Vec::new();
     while left > 0 && !accounts.is_empty() {
         let share = left.div_ceil(accounts.len() as u64);
@@ -152,21 +160,15 @@ async fn take_lane(
             if wanted == 0 {
                 break;
             }
-            let rows = take(
-                tx,
-                claim,
-                "lane = ? AND account = ? AND due_at <= ? \
-                 AND (node IS NULL OR node = ? OR due_at <= ?) ORDER BY due_at, id",
-                vec![
-                    (lane as i16).into(),
-                    account.as_str().into(),
-                    claim.now.0.into(),
-                    claim.node.to_string().into(),
-                    claim.now.plus_ms(-PINNED_MS).0.into(),
-                ],
-                wanted,
-            )
-            .await?;
+            let mut values: Vec<SqlValue> = vec![
+                (lane as i16).into(),
+                account.as_str().into(),
+                claim.now.0.into(),
+                claim.node.to_string().into(),
+                claim.now.plus_ms(-PINNED_MS).0.into(),
+            ];
+            values.extend(skipped.iter().map(|request| request.as_str().into()));
+            let rows = take(tx, claim, &condition, values, wanted).await?;
             left -= rows.len() as u64;
             if rows.len() as u64 == wanted {
                 unsatisfied.push(account);

@@ -79,6 +79,7 @@ pub(crate) fn claim(at: Micros, limit: u32) -> Claim {
         limits: [limit; 4],
         expired_limit: limit,
         skip: Vec::new(),
+        skip_requests: Vec::new(),
     }
 }
 
