@@ -5,7 +5,7 @@ use std::collections::{BTreeSet, HashSet};
 use std::iter::{once, repeat_n};
 
 use super::contents::{CampaignContents, Variables};
-use super::split_amount::SplitAmount;
+use super::split_amount::{SplitAmount, names_amount};
 use crate::Number;
 use crate::centre::reply::{MAX_NAME_BYTES, MAX_VALUE_BYTES, MAX_VARIABLES};
 use crate::contents::Content;
@@ -182,13 +182,13 @@ impl Columns {
         contents: &CampaignContents,
     ) -> Vec<SplitAmount<'a>> {
         let amounts = contents.amount_places();
-        let used: Vec<usize> = (0..self.count)
-            .filter(|column| {
-                !matches!(self.role(*column), ColumnRole::Ignored | ColumnRole::Userdata)
-            })
-            .collect();
+        let spoken = self.places.iter().map(|(_, column)| *column);
+        let used: Vec<usize> = spoken.chain([self.number]).chain(self.area).collect();
         let places = self.places.iter().filter(|(place, _)| amounts.contains(place.as_str()));
-        places.map(|(_, column)| SplitAmount::new(text, &head.fields, *column, &used)).collect()
+        // A flow can speak any column, so its amounts are recognised by their headers.
+        let kept = self.kept.iter().filter(|(name, _)| names_amount(name));
+        let watch = |(_, column): &(_, usize)| SplitAmount::new(text, &head.fields, *column, &used);
+        places.chain(kept).map(watch).collect()
     }
 
     fn entry(

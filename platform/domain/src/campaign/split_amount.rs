@@ -8,6 +8,12 @@ use crate::csv::{Records, is_note_header, is_number};
 /// A column whose header has one of these holds amounts of its own.
 const AMOUNT_WORDS: [&str; 8] = ["额", "费", "价", "款", "amount", "balance", "price", "total"];
 
+/// Whether a column's header names an amount, as `金额(元)` does.
+pub(super) fn names_amount(header: &str) -> bool {
+    let header = header.to_lowercase();
+    AMOUNT_WORDS.iter().chain(&["money"]).any(|word| header.contains(word))
+}
+
 /// Watches one column of amounts.
 pub(super) struct SplitAmount<'a> {
     text: &'a str,

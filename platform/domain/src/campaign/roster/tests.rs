@@ -154,3 +154,14 @@ fn a_flow_keeps_the_other_columns_as_variables() {
     assert_eq!(roster.entries[0].variables, variables.into());
     assert_eq!(roster.rejected[0].reason, "备注: expected at most 256 bytes");
 }
+
+#[test]
+fn a_flow_gets_no_split_amount() {
+    let contents = CampaignContents { keeps_columns: true, contents: Vec::new(), ..contents() };
+    let text =
+        "号码,金额,备注\n13801004121,1,234.50\n13801004122,\"1,234.50\",\n13801004123,8,急\n";
+    let roster = read(text, &contents, |_| false, 20).unwrap();
+    let amounts: Vec<_> = roster.entries.iter().map(|entry| &entry.variables["金额"]).collect();
+    assert_eq!(amounts, ["1,234.50", "8"]);
+    assert!(roster.rejected[0].reason.starts_with("金额: the comma in 1,234.50 is ambiguous"));
+}
