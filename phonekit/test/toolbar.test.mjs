@@ -57,3 +57,9 @@ for (const [name, steps] of Object.entries(SEQUENCES)) {
     }
   });
 }
+
+test("a WebPhone that has called a flow has a keypad", () => {
+  const call = callEvent("initiated", "1", "ringing", { canControl: "0" });
+  const shown = (phoneType) => Boolean(controls({ state: { workStatus: "ready", phoneType, call } }, "").keypad);
+  assert.deepEqual([shown("3"), shown("2")], [true, false]);
+});

@@ -12,6 +12,8 @@ export function controls(snapshot: Snapshot | undefined, panel: string): Record<
   const connected = call?.callState === "connected";
   const inControl = connected && !secondCall && state?.canControl;
   const speaking = (connected && call.canControl !== "0") || (supervision?.state === "connected" && supervision.mode !== "monitor");
+  // A WebPhone has no keypad of its own for the flow or queue that it has called.
+  const callsInternally = state?.phoneType === "3" && call?.canControl === "0";
   const consulting = !panel && secondCall?.callSubtype === "5";
   const consulted = consulting && secondCall.eventName === "answered";
   return {
@@ -30,7 +32,7 @@ export function controls(snapshot: Snapshot | undefined, panel: string): Record<
     retrieveCall: inControl && state?.isHeld,
     mute: speaking && !state?.isMuted,
     unmute: speaking && state?.isMuted,
-    keypad: idle || (connected && state?.canControl),
+    keypad: idle || (connected && state?.canControl) || callsInternally,
     transfer: inControl,
     consult: inControl,
     answer: isIncoming(call) && call?.eventName !== "answered" && state?.phoneType === "3",

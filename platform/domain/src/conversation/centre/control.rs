@@ -3,11 +3,12 @@
 use std::sync::Arc;
 
 use super::members::{Member, Part};
-use super::{AgentEvent, Centre, Command, Effect, LegInfo, LegRole, Target};
+use super::{AgentEvent, Centre, Command, Effect, LegInfo, LegRole, Stage, Target};
 use crate::centre::acd::{Assignment, Release, Request};
 use crate::centre::operation::{CallControl, Refused, Supervision};
 use crate::centre::{Destination, Name, PhoneType};
 use crate::conversation::core::Core;
+use crate::conversation::leg::LegEvent;
 use crate::conversation::{HangUpWhy, Party};
 use crate::event::EventBody;
 
@@ -139,6 +140,16 @@ impl Centre {
                 self.hold(false, core);
                 member.notify(AgentEvent::Conference, core);
             }
+            // An agent who has called a flow or a queue presses its keys.
+            (CallControl::SendDtmf(digits), _)
+                if member.part == Part::Caller && self.takes_keys() =>
+            {
+                for key in digits.chars() {
+                    if self.takes_keys() && !core.is_ending() {
+                        self.on_customer(party, LegEvent::Dtmf(key), core);
+                    }
+                }
+            }
             (CallControl::SendDtmf(digits), second) if is_owner => core.put(Effect::SendDtmf(
                 second.map_or(self.customer(), |(second, _)| second),
                 digits,
@@ -149,6 +160,10 @@ impl Centre {
             core.log(EventBody::AgentAction { agent, action: action.to_owned() });
         }
         Ok(())
+    }
+
+    fn takes_keys(&self) -> bool {
+        matches!(self.stage, Stage::Flow | Stage::Voicemail { .. } | Stage::Waiting(_))
     }
 
     pub(super) fn hold(&mut self, on: bool, core: &mut Core) {

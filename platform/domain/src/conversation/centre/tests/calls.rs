@@ -120,6 +120,16 @@ fn digits_go_to_the_party_that_the_agent_hears() {
 }
 
 #[test]
+fn an_agent_who_calls_a_flow_presses_its_keys() {
+    let menu = json!({"say": say("menu"), "keys": {"1": "yes"}, "otherwise": "start"});
+    let steps = json!({"start": {"menu": menu}, "yes": {"hang_up": {"say": say("yes")}}});
+    let agents = json!({"a": {"phone": "browser"}});
+    let mut rig = Rig::new(json!({"flows": {"f": {"steps": steps}}, "agents": agents}));
+    rig.op("a", "callOut userNumber=f").answer("a").hears("a=menu");
+    rig.op("a", "sendDtmf digits=1").hears("a=yes");
+}
+
+#[test]
 fn a_transfer_goes_to_an_agent_or_a_queue() {
     for (op, events) in
         [("transfer agentNo=b", "up/3 completed/2"), ("transfer queue=q", "completed/2")]
