@@ -84,6 +84,23 @@ impl Page {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_voicemail_is_deleted_through_another_node() {
+    let server = Server::start().await;
+    let settings = json!({ "database": { "url": server.database().await } });
+    let voicemail = json!({ "say": centre::say(centre::PROMPT), "max_s": 5, "next": "end" });
+    let steps = json!({ "start": { "voicemail": voicemail }, "end": { "hang_up": {} } });
+    let account = json!({ "flows": [centre::flow(steps)] });
+    let TalkWorld { world, .. } = &centre::start_configured(&settings, account, |_| {}).await;
+    let (second, _caller) = (world.node.add_second().await, dial(world, 0, json!({})).await);
+    let (api, path) = (second.api(), "/api/v1/voicemails");
+    let inbox = api.poll(path, |inbox| inbox["voicemails"][0].is_object()).await;
+    let message = format!("{path}/{}", text(&inbox["voicemails"][0], "recordingId"));
+    let reply = api.send(Method::DELETE, &message, None).await;
+    assert_eq!(reply.status, 204, "{reply:?}");
+    assert_eq!(world.api.get(path).await.body["voicemails"], json!([]));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn callers_and_agents_on_different_nodes_share_one_queue() {
     let server = Server::start().await;
     let (TalkWorld { world, .. }, second) = &two_nodes(&server).await;

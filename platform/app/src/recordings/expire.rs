@@ -115,6 +115,9 @@ pub(crate) async fn delete(
     entry: AuditEntry,
 ) -> Result<(), AppError> {
     if !remove(app, recording).await {
+        if recording.place == RecordingPlace::Disk {
+            app.forward_to(&recording.begun.node)?;
+        }
         return Err(AppError::new(RECORDING_STORE_UNAVAILABLE));
     }
     forget(app, recording, Some(entry)).await?;
