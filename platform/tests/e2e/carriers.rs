@@ -13,10 +13,11 @@ use crate::support::centre::{self, A, CUSTOMERS, HOTLINE, MUSIC, assert_has, mer
 use crate::support::ear::{Ear, connected};
 use crate::support::earpiece::{Earpiece, now_us};
 use crate::support::gateway::{Gateway, Received, SDP, sdp};
-use crate::support::handsets::{CALLEE_HZ, CALLER_HZ, EARLY_HZ};
+use crate::support::handsets::{CALLEE_HZ, CALLER_HZ, EARLY_HZ, THIRD_HZ};
 use crate::support::softphone::Softphone;
 use crate::support::sound::Law;
 use crate::support::talks::{Talk, TalkWorld};
+use crate::support::until;
 use crate::support::voices::{NETWORK_HZ, TO_CALLEE as NOTICE};
 use crate::support::world::World;
 
@@ -25,6 +26,11 @@ const CALLEE: &str = "13910001234";
 
 /// A node with the default silences, whose trunk has these fields and leads to a gateway.
 async fn start(fields: Value) -> (TalkWorld, Gateway) {
+    start_with(fields, json!({})).await
+}
+
+/// The same, with more node settings.
+async fn start_with(fields: Value, more_settings: Value) -> (TalkWorld, Gateway) {
     let gateway = Gateway::bind().await;
     let trunk =
         merged(json!({ "uri": format!("sip:{}", gateway.address()), "probe_s": 0 }), &fields);
@@ -33,7 +39,7 @@ async fn start(fields: Value) -> (TalkWorld, Gateway) {
     let settings =
         json!({ "speech": speech["speech"], "calls": { "mobile_areas": { "139100099": "021" } } });
     let steps = json!({ "start": { "hang_up": { "say": centre::say(NOTICE) } } });
-    let world = TalkWorld::start(settings, |document| {
+    let world = TalkWorld::start(merged(settings, &more_settings), |document| {
         let account = &mut document["accounts"][0];
         account["flows"] = json!([centre::flow(steps.clone())]);
         account["inbound_numbers"] = json!([centre::hotline(json!({ "to": { "flow": "main" } }))]);
@@ -89,6 +95,39 @@ async fn media_socket() -> (UdpSocket, String) {
     let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
     let description = sdp(socket.local_addr().unwrap().port(), 1);
     (socket, description)
+}
+
+/// Starts a click-to-call and answers for the caller. Also returns the callee's INVITE.
+async fn click<'a>(world: &'a World, gateway: &Gateway) -> (Talk<'a>, Earpiece, Received) {
+    let sid = world.api.click("13800100050", CALLEE, &json!({})).await;
+    let caller = Earpiece::start(CALLER_HZ).await;
+    gateway.respond(&gateway.receive("INVITE").await, 200, SDP, sdp(caller.port(), 1)).await;
+    let invite = gateway.receive(&format!("INVITE sip:{CALLEE}")).await;
+    (Talk::of(world, &sid), caller, invite)
+}
+
+/// Answers for the callee, and waits until both parties hear each other.
+async fn bridge(gateway: &Gateway, invite: &Received, caller: &Earpiece) -> Earpiece {
+    let callee = Earpiece::start(CALLEE_HZ).await;
+    gateway.respond(invite, 200, SDP, sdp(callee.port(), 1)).await;
+    connected((caller, CALLER_HZ), (&callee, CALLEE_HZ)).await;
+    callee
+}
+
+/// The callee hangs up. Returns the CDR callback, which must show that nothing else ended the call.
+async fn hang_up(gateway: &Gateway, invite: &Received, talk: &Talk<'_>) -> Value {
+    // The CSeq is above that of any re-INVITE in these tests.
+    gateway.request(invite, "BYE", 10, "").await;
+    gateway.confirm("BYE").await;
+    let record = talk.record().await;
+    assert_has(&record, json!({ "byeType": "4", "hangupReason": "remote_bye" }));
+    record
+}
+
+/// Waits until the node has sent this much more audio, which measures time on the node's clock.
+async fn receive_audio(ear: &Earpiece, seconds: usize) {
+    let wanted = ear.heard().frames().len() + seconds * 50;
+    ear.listen(&format!("{seconds} s of audio"), |frames| frames.len() >= wanted).await;
 }
 
 #[tokio::test]
@@ -262,16 +301,94 @@ async fn a_tone_is_a_key_although_telephone_event_was_agreed() {
 #[tokio::test]
 async fn ringback_follows_early_media_that_stops() {
     let (TalkWorld { world, .. }, gateway) = &start(json!({})).await;
-    world.api.click("13800100050", CALLEE, &json!({})).await;
-    let caller = Earpiece::start(CALLER_HZ).await;
-    gateway.respond(&gateway.receive("INVITE").await, 200, SDP, sdp(caller.port(), 1)).await;
-    let invite = gateway.receive(&format!("INVITE sip:{CALLEE}")).await;
+    let (_, caller, invite) = click(world, gateway).await;
     let (socket, media) = media_socket().await;
     gateway.respond(&invite, 183, SDP, media).await;
     send_tones(&socket, &invite, &[f32::from(EARLY_HZ)], 50).await;
     caller.has_heard(EARLY_HZ).await;
     gateway.respond(&invite, 180, "", "").await;
     caller.hears_only(&[NETWORK_HZ]).await;
+}
+
+#[tokio::test]
+async fn a_sendonly_hold_without_media_outlasts_the_silence_limit() {
+    const SILENCE_S: usize = 3;
+    let settings = json!({ "rtp": { "silence_s": SILENCE_S } });
+    let (TalkWorld { world, .. }, gateway) = &start_with(json!({}), settings).await;
+    let (talk, caller, invite) = click(world, gateway).await;
+    let callee = bridge(gateway, &invite, &caller).await;
+
+    let hold = format!("{}a=sendonly\r\n", sdp(callee.port(), 2));
+    let answer = gateway.reinvite(&invite, 1, &hold).await;
+    assert!(answer.text.contains("a=recvonly"), "{}", answer.text);
+    callee.set_muted(true);
+    caller.hears_only(&[]).await;
+    receive_audio(&caller, 2 * SILENCE_S).await;
+
+    callee.set_muted(false);
+    gateway.reinvite(&invite, 2, &sdp(callee.port(), 3)).await;
+    connected((&caller, CALLER_HZ), (&callee, CALLEE_HZ)).await;
+    hang_up(gateway, &invite, &talk).await;
+}
+
+#[tokio::test]
+async fn media_from_another_address_needs_media_from() {
+    for (trunk, is_allowed) in
+        [(json!({ "media_from": ["127.0.0.2/31"] }), true), (json!({}), false)]
+    {
+        let (TalkWorld { world, .. }, gateway) = &start(trunk).await;
+        let (talk, caller, invite) = click(world, gateway).await;
+        let (_silent, media) = media_socket().await;
+        gateway.respond(&invite, 200, SDP, media).await;
+        let callee = Earpiece::unannounced("127.0.0.3", invite.media(), CALLEE_HZ).await;
+        if is_allowed {
+            connected((&caller, CALLER_HZ), (&callee, CALLEE_HZ)).await;
+        } else {
+            receive_audio(&caller, 3).await;
+            caller.heard().never("without media_from", CALLEE_HZ);
+            assert!(callee.heard().frames().is_empty(), "audio went to an unlisted address");
+        }
+        let record = hang_up(gateway, &invite, &talk).await;
+        // The callee's leg is listed first.
+        assert_eq!(record["cdrs"][0]["noMedia"] == "1", !is_allowed, "{record}");
+    }
+}
+
+#[tokio::test]
+async fn a_source_that_changes_port_needs_relatch() {
+    for (trunk, follows) in [(json!({ "relatch": true }), true), (json!({}), false)] {
+        let (TalkWorld { world, .. }, gateway) = &start(trunk).await;
+        let (talk, caller, invite) = click(world, gateway).await;
+        let callee = bridge(gateway, &invite, &caller).await;
+
+        // The new source has its own tone, so that late packets of the old one do not count.
+        callee.set_muted(true);
+        let moved = Earpiece::unannounced("127.0.0.1", invite.media(), THIRD_HZ).await;
+        if follows {
+            connected((&caller, CALLER_HZ), (&moved, THIRD_HZ)).await;
+        } else {
+            receive_audio(&caller, 2).await;
+            caller.heard().never("without relatch", THIRD_HZ);
+            callee.hears_only(&[CALLER_HZ]).await;
+        }
+        hang_up(gateway, &invite, &talk).await;
+    }
+}
+
+#[tokio::test]
+async fn a_delayed_key_crosses_a_bridge_once() {
+    let (TalkWorld { world, .. }, gateway) = &start(json!({})).await;
+    let (talk, caller, invite) = click(world, gateway).await;
+    let callee = bridge(gateway, &invite, &caller).await;
+
+    caller.press_delayed('1', 200);
+    until("the first key arrives", || !callee.keys().is_empty()).await;
+    // The second key is sent after every packet of the first.
+    caller.press('2');
+    until("the second key arrives", || callee.keys().contains('2')).await;
+    assert_eq!(callee.keys(), "12");
+    connected((&caller, CALLER_HZ), (&callee, CALLEE_HZ)).await;
+    hang_up(gateway, &invite, &talk).await;
 }
 
 /// The proxy keeps the Call-ID, so both ends of the call are on one node under one Call-ID.

@@ -23,6 +23,8 @@ const SAMPLES: usize = RATE_HZ / 50;
 const KEYS: &str = "0123456789*#";
 /// A key is held for so many packets, and its end is told three times.
 const KEY_PACKETS: u16 = 6;
+/// A delayed key stalls after this many packets.
+const PACKETS_BEFORE_DELAY: u16 = 3;
 
 /// One socket; silent when dropped.
 pub(crate) struct Earpiece {
@@ -38,15 +40,27 @@ struct Notes {
     keys: String,
     key_stamp: Option<u32>,
     presses: Option<u8>,
+    /// The remaining delay within a key, in packet intervals.
+    key_delay: u16,
+    is_muted: bool,
 }
 
 impl Earpiece {
     /// Listens on a port of the system's choice, and speaks to whoever sends to it first.
     pub(crate) async fn start(voice_hz: u16) -> Self {
-        let socket = UdpSocket::bind("127.0.0.1:0").await.unwrap();
+        Self::open("127.0.0.1", None, voice_hz).await
+    }
+
+    /// Sends to `peer` at once from a loopback address, as a source that no SDP names.
+    pub(crate) async fn unannounced(ip: &str, peer: SocketAddr, voice_hz: u16) -> Self {
+        Self::open(ip, Some(peer), voice_hz).await
+    }
+
+    async fn open(ip: &str, peer: Option<SocketAddr>, voice_hz: u16) -> Self {
+        let socket = UdpSocket::bind((ip, 0)).await.unwrap();
         let port = socket.local_addr().unwrap().port();
         let shared = Arc::new(Mutex::new(Notes::default()));
-        let task = tokio::spawn(converse(socket, voice_hz, Arc::clone(&shared)));
+        let task = tokio::spawn(converse(socket, peer, voice_hz, Arc::clone(&shared)));
         Self { port, shared, task }
     }
 
@@ -70,6 +84,17 @@ impl Earpiece {
         let code = KEYS.find(key).expect("a key of a telephone");
         self.shared.lock().presses = Some(u8::try_from(code).unwrap());
     }
+
+    /// Presses a key whose packets after the third are late.
+    pub(crate) fn press_delayed(&self, key: char, delay_ms: u16) {
+        self.shared.lock().key_delay = delay_ms / 20;
+        self.press(key);
+    }
+
+    /// While muted, it sends no packets but still listens.
+    pub(crate) fn set_muted(&self, is_muted: bool) {
+        self.shared.lock().is_muted = is_muted;
+    }
 }
 
 impl Drop for Earpiece {
@@ -78,12 +103,16 @@ impl Drop for Earpiece {
     }
 }
 
-async fn converse(socket: UdpSocket, voice_hz: u16, shared: Arc<Mutex<Notes>>) {
+async fn converse(
+    socket: UdpSocket,
+    mut peer: Option<SocketAddr>,
+    voice_hz: u16,
+    shared: Arc<Mutex<Notes>>,
+) {
     let tone = tone(voice_hz);
     let mut ticks = interval(Duration::from_millis(20));
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     let mut packet = [0; 2_048];
-    let mut peer: Option<SocketAddr> = None;
     let (mut frame, mut press) = (0_u32, None::<(u8, u32, u16)>);
     loop {
         tokio::select! {
@@ -95,6 +124,9 @@ async fn converse(socket: UdpSocket, voice_hz: u16, shared: Arc<Mutex<Notes>>) {
             }
             _ = ticks.tick() => {
                 let Some(peer) = peer else { continue };
+                if shared.lock().skips_tick(press.map(|(.., sent)| sent)) {
+                    continue;
+                }
                 let stamp = frame.wrapping_mul(SAMPLES as u32);
                 if press.is_none() {
                     press = shared.lock().presses.take().map(|code| (code, stamp, 0));
@@ -119,6 +151,13 @@ async fn converse(socket: UdpSocket, voice_hz: u16, shared: Arc<Mutex<Notes>>) {
 }
 
 impl Notes {
+    /// Whether to send nothing now. `key_packets` counts those sent of the current key.
+    fn skips_tick(&mut self, key_packets: Option<u16>) -> bool {
+        let is_delayed = key_packets == Some(PACKETS_BEFORE_DELAY) && self.key_delay > 0;
+        self.key_delay -= u16::from(is_delayed);
+        is_delayed || self.is_muted
+    }
+
     fn packet(&mut self, packet: &[u8]) {
         let Some((header, payload)) = packet.split_first_chunk::<HEADER_BYTES>() else { return };
         let stamp = u32::from_be_bytes([header[4], header[5], header[6], header[7]]);

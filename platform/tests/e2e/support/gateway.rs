@@ -90,6 +90,35 @@ impl Gateway {
         self.send([head.as_bytes(), body.as_ref()].concat(), request.from).await;
     }
 
+    /// Sends a request in the dialog of an INVITE that the gateway has answered.
+    pub(crate) async fn request(&self, invite: &Received, method: &str, cseq: u32, sdp: &str) {
+        let target = invite.header("Contact").split(['<', '>']).nth(1).unwrap();
+        let [from, to, call] = ["To", "From", "Call-ID"].map(|name| invite.header(name));
+        let (address, length) = (self.address(), sdp.len());
+        let content_type = if sdp.is_empty() { "" } else { SDP };
+        let request = format!(
+            "{method} {target} SIP/2.0\r\n\
+             Via: SIP/2.0/UDP {address};branch=z9hG4bK{method}{cseq}\r\nMax-Forwards: 70\r\n\
+             From: {from};tag=gateway\r\nTo: {to}\r\nCall-ID: {call}\r\nCSeq: {cseq} {method}\r\n\
+             Contact: <sip:{address}>\r\n{content_type}Content-Length: {length}\r\n\r\n{sdp}"
+        );
+        self.send(request, invite.from).await;
+    }
+
+    /// Sends a re-INVITE, and acknowledges and returns its 200.
+    pub(crate) async fn reinvite(&self, invite: &Received, cseq: u32, sdp: &str) -> Received {
+        self.request(invite, "INVITE", cseq, sdp).await;
+        let expected = format!("{cseq} INVITE");
+        loop {
+            // An earlier 200 may have been retransmitted.
+            let response = self.receive("SIP/2.0 200").await;
+            if response.header("CSeq") == expected {
+                self.request(invite, "ACK", cseq, "").await;
+                return response;
+            }
+        }
+    }
+
     /// Answers the next request of this method with 200.
     pub(crate) async fn confirm(&self, method: &str) {
         self.respond(&self.receive(method).await, 200, "", "").await;
