@@ -2,6 +2,7 @@
 
 use poem::http::{Method, StatusCode};
 use serde_json::{Value, json};
+use yunling_app::cdrs::exports::{Pace, write_due};
 use yunling_app::conversations;
 use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
 use yunling_domain::centre::PhoneType;
@@ -19,7 +20,7 @@ use yunling_store::requests::{self, NewRequest};
 use yunling_store::{Lane, RequestKind, StoreError, TimeRange, call_counts};
 
 use super::ctc;
-use super::world::{ACCOUNT, APPID, World, basic};
+use super::world::{ACCOUNT, APPID, TOKEN, World, basic};
 
 const CALLER: &str = "13912345678";
 
@@ -134,6 +135,34 @@ async fn a_masked_caller_is_shown_and_found_only_with_the_scope() {
     }
     let sip = world.ask(Method::GET, "/api/v1/conversations/CV1/sip", &reader, Value::Null).await;
     assert_eq!(sip.body["code"], "scope_missing");
+}
+
+#[tokio::test]
+async fn an_export_has_the_agents_and_queue_and_masks_the_caller_without_the_scope() {
+    let world = World::open().await;
+    call_in(&world).await;
+    hang_up(&world).await;
+    let reader = basic(ACCOUNT, &world.key(&["calls:read"]).await.1);
+    for (authorization, caller) in [(reader, "139****5678"), (basic(ACCOUNT, TOKEN), CALLER)] {
+        let order = json!({ "format": "csv" });
+        let got = world.ask(Method::POST, "/api/v1/cdr-exports", &authorization, order).await;
+        assert_eq!(got.status, StatusCode::ACCEPTED, "{}", got.text);
+        write_due(&world.app, &Pace::default()).await.unwrap();
+        let path = format!("/api/v1/cdr-exports/{}/file", got.body["id"].as_str().unwrap());
+        let file = world.ask(Method::GET, &path, &authorization, Value::Null).await.text;
+
+        let rows: Vec<Vec<&str>> = file.lines().map(|line| line.split(',').collect()).collect();
+        let column = |name: &str| {
+            let index = rows[0].iter().position(|header| *header == name);
+            let index = index.unwrap_or_else(|| panic!("no column {name} in {file}"));
+            rows[1..].iter().map(|row| row[index]).collect::<Vec<_>>()
+        };
+        // The newest leg is first.
+        assert_eq!(column("from"), ["", "", "", "", caller], "{file}");
+        assert_eq!(column("agentNo"), ["1004", "1003", "1002", "1001", ""], "{file}");
+        assert_eq!(column("queue"), ["sales"; 5], "{file}");
+        assert_eq!(file.contains(CALLER), caller == CALLER, "{file}");
+    }
 }
 
 #[tokio::test]
