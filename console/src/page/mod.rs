@@ -133,7 +133,7 @@ fn entries() -> Vec<(&'static str, Vec<Entry>)> {
             ],
         ),
         (
-            t("联络中心", "Contact centre"),
+            t("呼叫中心", "Contact centre"),
             vec![
                 entry("/desk", "phone", t("工作台", "Agent desk"), "calls:dial"),
                 entry("/wallboard", "live", t("实时监控", "Wallboard"), "calls:read"),
