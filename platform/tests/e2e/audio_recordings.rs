@@ -105,20 +105,40 @@ async fn pair<'a>(world: &'a World, at: usize, callee: Value) -> [Handset<'a>; 2
     ]
 }
 
+/// Whether the phones spoke on time. What they said late cannot be recorded in its place.
+async fn were_punctual(name: &str, phones: &[&Handset<'_>]) -> bool {
+    let mut late_ms = 0;
+    for phone in phones {
+        let ended = phone.wait_for("ended").await;
+        late_ms = late_ms.max(ended["rtp"]["sent_late_max_ms"].as_u64().unwrap());
+    }
+    if late_ms > SPOKEN_LATE_MS {
+        println!("{name}: its telephones spoke up to {late_ms} ms late");
+    }
+    late_ms <= SPOKEN_LATE_MS
+}
+
+/// Places calls until `round` reports that their phones were punctual and all checks have run. One
+/// pause of the machine makes every phone late. A failed check is never repeated.
+async fn until_judged(round: impl AsyncFn(usize) -> bool) {
+    for number in 0..MAX_ROUNDS {
+        if round(number).await {
+            return;
+        }
+    }
+    panic!("the machine is too busy for the telephones themselves");
+}
+
 /// Many at once: nothing is lost, whatever else is being recorded.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn many_at_once_are_whole_and_aligned() {
     let soak = std::env::var_os("YUNLING_SOAK").is_some();
     let (talks, talk_s) = if soak { (100, 30) } else { (20, 6) };
     let TalkWorld { world, .. } = &TalkWorld::for_many().await;
-    // One pause of the machine makes every phone late, and then no call of that round is evidence.
-    for round in 0..MAX_ROUNDS {
-        let judged = record_at_once(world, round * talks..(round + 1) * talks, talk_s).await;
-        if judged * 2 >= talks {
-            return;
-        }
-    }
-    panic!("the machine is too busy for the telephones themselves");
+    until_judged(async |round| {
+        record_at_once(world, round * talks..(round + 1) * talks, talk_s).await * 2 >= talks
+    })
+    .await;
 }
 
 /// Records these calls at once, and returns how many had punctual phones and were checked in full.
@@ -139,18 +159,10 @@ async fn record_at_once(world: &World, numbers: Range<usize>, talk_s: usize) -> 
         // Counted from the bridge; a frame may be missing at either end.
         let wanted = talk_s * 1_000 - 100..talk_s * 1_000 + 1_500;
         assert!(wanted.contains(&recording.ms()), "{name}: {} ms", recording.ms());
-        // What a telephone did not say in time cannot be recorded in its time.
-        let mut late_ms = 0;
-        for handset in pair {
-            let ended = handset.wait_for("ended").await;
-            late_ms = late_ms.max(ended["rtp"]["sent_late_max_ms"].as_u64().unwrap());
+        if were_punctual(&name, &pair.each_ref()).await {
+            worst = worst.max(check_sides(&name, &recording));
+            judged += 1;
         }
-        if late_ms > SPOKEN_LATE_MS {
-            println!("{name}: its telephones spoke up to {late_ms} ms late");
-            continue;
-        }
-        worst = worst.max(check_sides(&name, &recording));
-        judged += 1;
     }
     println!("{judged} of {talks} at once: the sides are at most {} apart", seconds(worst));
     judged
@@ -169,7 +181,7 @@ async fn a_recording_begins_when_it_should() {
         ("2, before the prompts", prompts.clone(), 0),
         ("0", json!({ "record": "0" }), 0),
     ];
-    join_all(cases.iter().enumerate().map(async |(at, (name, fields, before_ms))| {
+    let call = async |at: usize, (name, fields, before_ms): &(&str, Value, usize)| {
         let [caller, callee] = pair(world, 500 + at, slow.clone()).await;
         let mut fields = fields.clone();
         if fields["callerVoice"].is_string() {
@@ -181,9 +193,12 @@ async fn a_recording_begins_when_it_should() {
         assert_eq!(text(&record, "byeType"), "5", "{name}: {record:#}");
         if *name == "0" {
             assert_eq!(text(&record, "recordingUrl"), "", "{name}: {record:#}");
-            return;
+            return true;
         }
         let recording = recording(name, &record).await;
+        if !were_punctual(name, &[&caller, &callee]).await {
+            return false;
+        }
         let prompt_ms = if fields["callerVoice"].is_string() { TO_CALLER.ms } else { 0 };
         let whole = before_ms + prompt_ms + 3_000;
         // Ringing and answering are told by two clocks, in frames.
@@ -199,6 +214,10 @@ async fn a_recording_begins_when_it_should() {
             let said = [&recording.left, &recording.right].map(|side| stretches(side, hz).len());
             assert_eq!(said, [0, 0], "{name}: what the platform says is not a side's voice");
         }
+        true
+    };
+    join_all(cases.iter().enumerate().map(async |(at, case)| {
+        until_judged(async |round| call(round * cases.len() + at, case).await).await;
     }))
     .await;
 }
@@ -208,9 +227,13 @@ async fn a_recording_begins_when_it_should() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_third_party_is_on_the_callees_channel() {
     let TalkWorld { world, .. } = &TalkWorld::start(json!({}), |_| {}).await;
-    let [caller, callee] = pair(world, 600, json!({})).await;
+    until_judged(async |round| record_three(world, 600 + round).await).await;
+}
+
+async fn record_three(world: &World, at: usize) -> bool {
+    let [caller, callee] = pair(world, at, json!({})).await;
     let behaviour = json!({ "ring_ms": 300, "beat_ms": BEAT_MS });
-    let third = Handset::new(world.carrier(), "13603060099", THIRD_HZ, behaviour).await;
+    let third = Handset::new(world.carrier(), format!("13603{at:04}99"), THIRD_HZ, behaviour).await;
     let handsets: Handsets<'_> =
         [("caller", caller.clone()), ("callee", callee.clone()), ("third", third.clone())]
             .into_iter()
@@ -230,9 +253,13 @@ async fn a_third_party_is_on_the_callees_channel() {
     let record = talk.record().await;
     records::check("three", &talk, &record, &[&caller, &callee, &third], "");
     let recording = recording("three", &record).await;
-    check_sides("three", &recording);
-    beats("three", "third party", &recording.right, THIRD_HZ);
     assert!(stretches(&recording.left, THIRD_HZ).is_empty(), "the third is not the caller");
+    let is_judged = were_punctual("three", &[&caller, &callee, &third]).await;
+    if is_judged {
+        check_sides("three", &recording);
+        beats("three", "third party", &recording.right, THIRD_HZ);
+    }
+    is_judged
 }
 
 /// RESOLUTIONS, `recordingUrl`: the document's shape, signed and expiring.
