@@ -2,7 +2,9 @@
 
 #![expect(clippy::unwrap_used, reason = "tests")]
 use super::change::Change;
-use super::tests::{DAY_MS, changed, definition, end, fed, list_of, made, queued, read, started};
+use super::tests::{
+    DAY_MS, changed, definition, end, end_together, fed, list_of, made, queued, read, started,
+};
 use super::*;
 use crate::auth::{ReadCalls, SendNotices};
 use crate::compliance::do_not_call;
@@ -30,9 +32,7 @@ async fn told(world: &World, id: &RequestId) -> Option<NewDelivery> {
 
 /// Ends every call that is out.
 async fn end_all(world: &World, id: &RequestId, result: CallResult) {
-    for attempt in queued(world, id).await {
-        end(world, attempt, result, None).await;
-    }
+    end_together(world, queued(world, id).await, result, None).await;
 }
 
 #[tokio::test]

@@ -11,6 +11,7 @@ use crate::cdrs;
 use crate::conversations;
 use crate::conversations::finish::{ConversationFacts, LegRecord};
 use crate::fakes::{ACCOUNT, APPID, TENANT, World};
+use futures_util::future::join_all;
 use std::collections::BTreeMap;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::campaign::{CallResult, Caps, NumberResult, Rule};
@@ -139,6 +140,16 @@ pub(super) async fn end(world: &World, attempt: Attempt, result: CallResult, rul
     let input_key = (result == CallResult::Confirmed).then_some('1');
     let facts = ConversationFacts::new(attempt, Summary::Notice { input_key }, vec![leg]);
     assert!(conversations::finish(&world.app, &facts, &[]).await.unwrap());
+}
+
+/// Ends calls together. One by one, each would wait for its own delayed commit.
+pub(super) async fn end_together(
+    world: &World,
+    attempts: Vec<Attempt>,
+    result: CallResult,
+    rule: Option<&str>,
+) {
+    join_all(attempts.into_iter().map(|attempt| end(world, attempt, result, rule))).await;
 }
 
 /// The world's clock begins at 14:00 on Tuesday, 2026-11-24, in Shanghai.
@@ -347,9 +358,7 @@ async fn a_campaign_is_paused_resumed_and_cancelled() {
     let spec = serde_json::to_value(read(&world, &id).await.contents).unwrap();
     let briefed = brief::run(&world.app, &out[0].queued, spec).await.unwrap();
     assert_eq!(briefed, brief::Brief::Withhold("campaign_paused"));
-    for attempt in out {
-        end(&world, attempt, CallResult::PutBack, Some("campaign_paused")).await;
-    }
+    end_together(&world, out, CallResult::PutBack, Some("campaign_paused")).await;
     world.clock.advance_ms(60_000);
     let rule = feed::halt_rule(&read(&world, &id).await.progress.campaign);
     assert_eq!((fed(&world).await.queued, rule), (0, Some("campaign_paused")));
@@ -360,13 +369,9 @@ async fn a_campaign_is_paused_resumed_and_cancelled() {
     fed(&world).await;
     let view = read(&world, &id).await;
     assert_eq!((view.progress.out, counts(&view)), (256, BTreeMap::from([("cancelled", 44)])));
-    for (n, attempt) in queued(&world, &id).await.into_iter().enumerate() {
-        let (result, rule) = match n {
-            0 => (CallResult::Confirmed, None),
-            _ => (CallResult::PutBack, Some("campaign_cancelled")),
-        };
-        end(&world, attempt, result, rule).await;
-    }
+    let mut out = queued(&world, &id).await;
+    end(&world, out.remove(0), CallResult::Confirmed, None).await;
+    end_together(&world, out, CallResult::PutBack, Some("campaign_cancelled")).await;
     while fed(&world).await.live > 0 {}
     let view = read(&world, &id).await;
     assert_eq!(counts(&view), BTreeMap::from([("cancelled", 299), ("confirmed", 1)]));
@@ -477,9 +482,7 @@ async fn a_recurring_campaign_calls_its_list_each_time() {
     fed(&world).await;
     runs(1).await;
     changed(&world, &begun.id, Change::Cancel).await;
-    for attempt in out {
-        end(&world, attempt, CallResult::Confirmed, None).await;
-    }
+    end_together(&world, out, CallResult::Confirmed, None).await;
     while fed(&world).await.live > 1 {}
     advance_hours(&world, 24);
     fed(&world).await;
@@ -585,6 +588,7 @@ async fn a_month_goes_by_in_the_rows() {
             world.clock.advance_ms(20 * 60_000);
             continue;
         }
+        let mut ends = Vec::new();
         for attempt in out {
             dice = dice.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
             let result = match (dice >> 33) % 10 {
@@ -596,8 +600,9 @@ async fn a_month_goes_by_in_the_rows() {
             };
             let now = world.app.clock().now();
             calls.entry(attempt.queued.to_shown.clone()).or_default().push(now);
-            end(&world, attempt, result, None).await;
+            ends.push(end(&world, attempt, result, None));
         }
+        join_all(ends).await;
     }
     let view = read(&world, &id).await;
     let campaign = &view.progress.campaign;

@@ -5,7 +5,8 @@
 use super::brief::Brief;
 use super::change::{self, Change};
 use super::tests::{
-    DAY_MS, changed, definition, end, fed, list_of, made, queued, read, retry, started, take,
+    DAY_MS, changed, definition, end, end_together, fed, list_of, made, queued, read, retry,
+    started, take,
 };
 use super::*;
 use crate::auth::{ReadCalls, SendNotices};
@@ -19,9 +20,9 @@ const HOUR_MS: i64 = 60 * MINUTE_MS;
 
 /// Ends whatever is out: the first call so, the others confirmed.
 async fn end_out(world: &World, id: &RequestId, first: CallResult) {
-    for (n, attempt) in queued(world, id).await.into_iter().enumerate() {
-        end(world, attempt, if n == 0 { first } else { CallResult::Confirmed }, None).await;
-    }
+    let mut out = queued(world, id).await;
+    end(world, out.remove(0), first, None).await;
+    end_together(world, out, CallResult::Confirmed, None).await;
 }
 
 fn count(view: &get::CampaignView, result: NumberResult) -> u32 {
@@ -148,9 +149,13 @@ async fn who_was_called_before_a_cancellation_keeps_what_it_came_to() {
     end_out(&world, &id, CallResult::Busy).await;
     assert_eq!(fed(&world).await.queued, 44);
     changed(&world, &id, Change::Cancel).await;
-    for attempt in queued(&world, &id).await {
-        end(&world, attempt, CallResult::PutBack, Some("campaign_cancelled")).await;
-    }
+    end_together(
+        &world,
+        queued(&world, &id).await,
+        CallResult::PutBack,
+        Some("campaign_cancelled"),
+    )
+    .await;
     while fed(&world).await.live > 0 {}
     let view = read(&world, &id).await;
     let counts = [NumberResult::Busy, NumberResult::Cancelled, NumberResult::Confirmed];
@@ -264,8 +269,6 @@ async fn a_caller_id_that_rests_is_not_shown_by_calls_that_waited() {
     let spec = serde_json::to_value(read(&world, &id).await.contents).unwrap();
     let told = async || brief::run(&world.app, &last.queued, spec.clone()).await.unwrap();
     assert!(matches!(told().await, Brief::Say(_)));
-    for attempt in out {
-        end(&world, attempt, CallResult::NoAnswer, None).await;
-    }
+    end_together(&world, out, CallResult::NoAnswer, None).await;
     assert_eq!(told().await, Brief::Withhold("caller_ids_rest"));
 }

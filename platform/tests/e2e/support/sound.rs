@@ -115,18 +115,31 @@ pub(crate) struct Found {
 
 /// The place within `starts` where `heard` is most like `wanted`.
 pub(crate) fn find(wanted: &[f32], heard: &[f32], starts: Range<usize>) -> Found {
-    let energy = |samples: &[f32]| samples.iter().map(|sample| sample * sample).sum::<f32>();
-    let own = energy(wanted);
+    let own = dot(wanted, wanted);
     let mut best = Found { at: starts.start, likeness: -1.0 };
     for at in starts {
         let Some(stretch) = heard.get(at..at + wanted.len()) else { break };
-        let product: f32 = stretch.iter().zip(wanted).map(|(a, b)| a * b).sum();
-        let likeness = product / (own * energy(stretch)).sqrt().max(f32::MIN_POSITIVE);
+        let product = dot(stretch, wanted);
+        // Only a positive product can become the best, and the energy costs as much again.
+        if product < 0.0 && best.likeness >= 0.0 {
+            continue;
+        }
+        let likeness = product / (own * dot(stretch, stretch)).sqrt().max(f32::MIN_POSITIVE);
         if likeness > best.likeness {
             best = Found { at, likeness };
         }
     }
     best
+}
+
+/// Tests are not optimised, and there a plain loop is several times faster than iterators.
+fn dot(a: &[f32], b: &[f32]) -> f32 {
+    let (mut sum, mut at, length) = (0.0, 0, a.len());
+    while at < length {
+        sum += a[at] * b[at];
+        at += 1;
+    }
+    sum
 }
 
 /// How alike the two are where anything came: a packet that was lost is a run of one value.
