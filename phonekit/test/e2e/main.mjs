@@ -5,6 +5,7 @@ import "./calls.mjs";
 import "./transfers.mjs";
 import "./failures.mjs";
 import "./protocol.mjs";
+import "./crm.mjs";
 import { Platform } from "./support/platform.mjs";
 import { scenarios, Tenant } from "./support/tenant.mjs";
 
