@@ -1,6 +1,7 @@
 // WebPhones for platform/tests/cluster: node cluster.mjs CREDENTIALS_JSON…
 // Signs each agent in with PhoneKit in Chromium, answers every call, and prints events as JSON lines.
 import { chromium } from "playwright-core";
+import { installProbe } from "./e2e/support/probe.mjs";
 
 const agents = process.argv.slice(2).map((text) => JSON.parse(text));
 const browser = await chromium.launch({
@@ -30,6 +31,15 @@ for (const credentials of agents) {
       if (attaching.delete(id) && statusCode === "00000") print("attached");
     });
   });
+  // The tests' nginx lists the nodes that it tried in X-Node. The last one carries the socket.
+  const devTools = await context.newCDPSession(page);
+  const sockets = new Map();
+  devTools.on("Network.webSocketCreated", ({ requestId, url }) => sockets.set(requestId, url.endsWith("/cti") ? "cti" : "sip"));
+  devTools.on("Network.webSocketHandshakeResponseReceived", ({ requestId, response }) => {
+    if (response.status === 101) print(`${sockets.get(requestId)}_socket`, { address: response.headers["X-Node"].split(", ").at(-1) });
+  });
+  await devTools.send("Network.enable");
+  await page.addInitScript(installProbe, {});
   await page.exposeFunction("report", print);
   await page.goto(`${credentials.url}/healthz`);
   for (const file of ["PhoneKit.js", "jssip-3.3.6.min.js"]) await page.addScriptTag({ url: `/PhoneKit/js/${file}` });
@@ -50,6 +60,15 @@ for (const credentials of agents) {
       onConnEvent: (eventName) => report("conn", { eventName }),
     });
     await invoke("login", { phoneType: 3 });
+    // Reports `audio` while the newest call receives RTP.
+    const counts = new Map();
+    setInterval(async () => {
+      const peer = window.probe.peers.at(-1);
+      if (peer?.connectionState !== "connected") return;
+      const count = [...(await peer.getStats()).values()].find(({ type }) => type === "inbound-rtp")?.packetsReceived ?? 0;
+      if (count > (counts.get(peer) ?? 0)) report("audio");
+      counts.set(peer, count);
+    }, 500);
   }, credentials);
   print("signed_in");
 }

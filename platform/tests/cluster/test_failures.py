@@ -1,5 +1,6 @@
 """Restarts and failures of nodes, under load through nginx and Kamailio."""
 
+import json
 import os
 import signal
 import time
@@ -68,6 +69,14 @@ class Failures(unittest.TestCase):
                 lambda host: relays[host].restore(),
             )
 
+    def test_a_call_survives_the_node_that_relays_its_cti_socket(self) -> None:
+        with self.rig.logs_on_failure():
+            self.kill_the_relay_of("cti")
+
+    def test_a_call_survives_the_node_that_relays_its_sip_socket(self) -> None:
+        with self.rig.logs_on_failure():
+            self.kill_the_relay_of("sip")
+
     def restart(self, host: int, call: Call) -> None:
         process = self.cluster.nodes[host].process
         process.send_signal(signal.SIGTERM)
@@ -91,11 +100,7 @@ class Failures(unittest.TestCase):
         fail(victim)
         self.cluster.wait_for_nodes(others(victim))
         for agent in WEBPHONES:
-            events = until(
-                lambda agent=agent: self.webphones.events(agent, "attached", failed_s),
-                f"the WebPhone of {agent} reconnects",
-            )
-            self.assertLess(events[0]["at_ms"] / 1000 - failed_s, RECONNECT_S)
+            self.assert_reconnects(agent, failed_s)
         for number in (held[victim].number, waiting):
             self.carriers.wait_for(number, "bye_received")
         taken_over_s = time.time()
@@ -116,8 +121,56 @@ class Failures(unittest.TestCase):
         self.assert_all_were_served(calls, lambda call: call.node in others(victim))
         # A number is not dialled if its node fails between the commit and the INVITE.
         self.assertLessEqual(len(self.undialled(calls)), 4)
+        self.assert_failed_by_platform(self.undialled(calls), others(victim)[0])
         self.assert_agents_had_one_call_at_a_time()
         self.assert_webphones_take_calls()
+
+    def kill_the_relay_of(self, socket: str) -> None:
+        """Kills a node that is not the home, but relays this socket of a talking WebPhone."""
+        numbers = [new_number() for _ in WEBPHONES]
+        for number in numbers:
+            self.carriers.dial(number, WEBPHONE_LINE)
+        calls = [self.carriers.wait_for(number, "answered") for number in numbers]
+        # A queue call's audio is on the home.
+        [home] = {call.node for call in calls}
+        assert home
+        self.wait_for_audio()
+        # The round robin puts the two pages' sockets on different nodes.
+        nodes = {agent: self.webphones.node(agent, socket) for agent in WEBPHONES}
+        relayed = [agent for agent in WEBPHONES if nodes[agent] != home]
+        self.assertTrue(relayed, f"every {socket} socket is on the home: {nodes}")
+        agent, victim = relayed[0], nodes[relayed[0]]
+
+        failed_s = time.time()
+        self.cluster.nodes[victim].kill()
+        self.assert_reconnects(agent, failed_s)
+        self.assertIn(self.webphones.node(agent, socket), others(victim))
+        self.cluster.wait_for_nodes(others(victim))
+        self.wait_for_audio()
+
+        def endings(agent: str) -> list[str]:
+            names = (event["eventName"] for event in self.webphones.events(agent, "call"))
+            return [name for name in names if name in ("completed", "failed")]
+
+        self.assertEqual([endings(agent) for agent in WEBPHONES], [[] for _ in WEBPHONES])
+        for call in calls:
+            self.hang_up(call)
+        until(lambda: all(map(endings, WEBPHONES)), "the pages see their calls end")
+
+    def wait_for_audio(self) -> None:
+        """Waits until every WebPhone receives new audio. The first report may count older RTP."""
+        since_s = time.time()
+        until(
+            lambda: all(len(self.webphones.events(a, "audio", since_s)) > 1 for a in WEBPHONES),
+            "the WebPhones receive audio",
+        )
+
+    def assert_reconnects(self, agent: str, failed_s: float) -> None:
+        events = until(
+            lambda: self.webphones.events(agent, "attached", failed_s),
+            f"the WebPhone of {agent} reconnects",
+        )
+        self.assertLess(events[0]["at_ms"] / 1000 - failed_s, RECONNECT_S)
 
     def hold_a_call_on_each_node(self) -> dict[int, Call]:
         """Returns answered notices that last for minutes."""
@@ -196,6 +249,20 @@ class Failures(unittest.TestCase):
         accepted = [request for request in self.load.requests() if request.is_accepted]
         firsts = [r.numbers[:1] if r.kind == "click" else r.numbers for r in accepted]
         return [number for numbers in firsts for number in numbers if number not in calls]
+
+    def assert_failed_by_platform(self, numbers: list[str], host: int) -> None:
+        """Each number's callback reports a failure. Only its record on `host` shows the fault."""
+        results, records = self.rig.results(), self.rig.records()
+        clicks = {r.numbers[0]: r for r in self.load.requests() if r.kind == "click"}
+        for number in numbers:
+            if number in clicks:
+                [record] = records[clicks[number].sid]
+                self.assertEqual((record["byeType"], record["endedBy"]), ("0", "platform"), record)
+            else:
+                [result] = results[number]
+                self.assertEqual((result["result"], result["reason"]), ("1", "2"), result)
+            [call] = json.loads(self.cluster.get(host, f"/api/v1/calls?to={number}"))["calls"]
+            self.assertEqual((call["cause"], call["fault"]), ("failed", "platform"), call)
 
     def assert_agents_had_one_call_at_a_time(self) -> None:
         for number in PSTN_AGENTS:

@@ -30,3 +30,8 @@ class WebPhones:
             for event in read_lines(self._daemon.log)
             if (event["agent"], event["kind"]) == (agent, kind) and event["at_ms"] >= since_s * 1000
         ]
+
+    def node(self, agent: str, socket: str) -> int:
+        """The node to which nginx sent the page's latest `cti` or `sip` socket."""
+        address = self.events(agent, f"{socket}_socket")[-1]["address"]
+        return int(address.split(":")[0].split(".")[3])
