@@ -86,7 +86,8 @@ impl Listener {
 }
 
 /// Puts a status callback into the outbox. Gives false, and changes nothing, where this state of
-/// this leg was told before: it may be called again after any failure.
+/// this leg was told before: it may be called again after any failure. It is due at the status's time or
+/// at `not_before`, whichever is later.
 ///
 /// # Errors
 /// The database did not take it.
@@ -94,8 +95,10 @@ pub async fn queue_status(
     app: &App,
     listener: &Listener,
     told: &LegStatus,
+    not_before: Micros,
 ) -> Result<bool, StoreError> {
-    let delivery = delivery(app, listener, told);
+    let created_at = told.at.max(not_before);
+    let delivery = NewDelivery { created_at, ..delivery(app, listener, told) };
     let account = listener.account.clone();
     let writer = app.store().writer();
     let written = writer

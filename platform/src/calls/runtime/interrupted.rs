@@ -273,7 +273,7 @@ fn status(leg: &LegRecord, status: CallStatus, at: Micros, seq: u32) -> LegStatu
 
 /// Tells a state unless it was told before.
 async fn emit(context: &CallContext, listener: &Listener, told: &LegStatus, seq: &mut u32) {
-    match conversations::queue_status(&context.app, listener, told).await {
+    match conversations::queue_status(&context.app, listener, told, told.at).await {
         Ok(true) => *seq += 1,
         Ok(false) => {}
         Err(error) => {

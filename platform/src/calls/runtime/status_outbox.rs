@@ -2,6 +2,7 @@
 //! order in which they happened, beside the conversation.
 
 use std::time::Duration;
+use yunling_domain::Micros;
 use yunling_domain::conversation::Party;
 
 use tokio::sync::mpsc;
@@ -80,9 +81,12 @@ async fn write(
     mut told: mpsc::Receiver<Box<LegStatus>>,
     closing: CancellationToken,
 ) {
+    // Callbacks are sent by due time, and events of two legs can arrive out of time order.
+    let mut latest = Micros(0);
     while let Some(status) = told.recv().await {
+        latest = latest.max(status.at);
         loop {
-            match Box::pin(conversations::queue_status(&app, &listener, &status)).await {
+            match Box::pin(conversations::queue_status(&app, &listener, &status, latest)).await {
                 Ok(_) => break,
                 Err(error) if error.is_transient() => {
                     tracing::warn!(%error, "failed to store a status callback; retrying");
