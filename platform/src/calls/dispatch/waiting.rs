@@ -78,16 +78,17 @@ impl Waiter {
         Self { attempt, log, until, waited_for: None, texts: Texts::default() }
     }
 
-    fn is_batch_without_speech(&self) -> bool {
+    fn is_batch_awaiting_speech(&self) -> bool {
         self.attempt.queued.lane == AttemptLane::Batch && self.texts.are_pending()
     }
 
     /// How many rows of its account and lane may wait for the same thing.
     fn allowance(&self) -> usize {
         let for_trunks = self.waited_for.as_ref().is_some_and(Full::is_for_trunks);
-        if self.is_batch_without_speech() {
+        if self.is_batch_awaiting_speech() {
             ENOUGH_FOR_SPEECH
         } else if for_trunks || self.texts.are_pending() {
+            // A notice that waits for speech holds no line either.
             ENOUGH_FOR_TRUNKS
         } else {
             ENOUGH
@@ -119,7 +120,7 @@ impl Waiting {
     /// Batches and campaigns that have enough rows waiting for the speech provider.
     pub(crate) fn waiting_for_speech(&self) -> Vec<RequestId> {
         let mut counts: HashMap<&RequestId, usize> = HashMap::new();
-        for row in self.rows.iter().filter(|row| row.is_batch_without_speech()) {
+        for row in self.rows.iter().filter(|row| row.is_batch_awaiting_speech()) {
             *counts.entry(&row.attempt.queued.request_id).or_default() += 1;
         }
         counts.into_iter().filter(|(_, rows)| *rows >= ENOUGH).map(|(id, _)| id.clone()).collect()
