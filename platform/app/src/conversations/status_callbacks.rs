@@ -86,8 +86,7 @@ impl Listener {
 }
 
 /// Puts a status callback into the outbox. Gives false, and changes nothing, where this state of
-/// this leg was told before: it may be called again after any failure. It is due at the status's time or
-/// at `not_before`, whichever is later.
+/// this leg was told before: it may be called again after any failure.
 ///
 /// # Errors
 /// The database did not take it.
@@ -95,10 +94,9 @@ pub async fn queue_status(
     app: &App,
     listener: &Listener,
     told: &LegStatus,
-    not_before: Micros,
+    due_at: Micros,
 ) -> Result<bool, StoreError> {
-    let created_at = told.at.max(not_before);
-    let delivery = NewDelivery { created_at, ..delivery(app, listener, told) };
+    let delivery = delivery(app, listener, told, due_at);
     let account = listener.account.clone();
     let writer = app.store().writer();
     let written = writer
@@ -117,7 +115,7 @@ pub async fn queue_status(
     }
 }
 
-fn delivery(app: &App, listener: &Listener, told: &LegStatus) -> NewDelivery {
+fn delivery(app: &App, listener: &Listener, told: &LegStatus, due_at: Micros) -> NewDelivery {
     let directory = app.directory();
     let account = directory.account(&listener.account);
     let to = match listener.is_masked && told.is_called {
@@ -157,6 +155,6 @@ fn delivery(app: &App, listener: &Listener, told: &LegStatus) -> NewDelivery {
         url: listener.url.clone(),
         url_source: listener.url_source,
         body: body.to_json(),
-        created_at: told.at,
+        created_at: due_at,
     }
 }
