@@ -5,6 +5,7 @@ import json
 import lzma
 import re
 import tarfile
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -58,11 +59,35 @@ def load_data(installation: Installation, folder: Path) -> None:
         psql(installation.database_url, _read(folder, "dump.sql").decode())
 
 
-def restore_backup(installation: Installation, folder: Path) -> None:
+def restore_backup(installation: Installation, folder: Path, dial_queued: bool = True) -> None:
     backup = installation.folder / "backup.tar"
     backup.write_bytes(_read(folder, "backup.tar"))
     # The node was stopped before the backup, so its queued numbers are safe to dial.
-    installation.command("restore", "--dial-queued", "--from", backup)
+    flags = ["--dial-queued"] if dial_queued else []
+    installation.command("restore", *flags, "--from", backup)
+
+
+def renew_queue_calls(installation: Installation, expected: Any) -> None:
+    """Moves pending queue calls to the last day, because the node drops them after ten days.
+
+    Call it before the first start, while the database still has the release's schema.
+    """
+    calls = expected["responses"].get("/api/v1/queue-calls", {}).get("calls")
+    if not calls:
+        return
+    queued = [datetime.fromisoformat(call["queuedAt"]) for call in calls]
+    shift = timedelta(days=(datetime.now(UTC) - max(queued)).days)
+    for call, time in zip(calls, queued, strict=True):
+        call["queuedAt"] = f"{(time + shift).date()}{call['queuedAt'][10:]}"
+    later = f"+ {shift // timedelta(microseconds=1)}"
+    if installation.database_url.startswith("postgres"):
+        spec = f"jsonb_set(spec, '{{ticket,entered_at}}', to_jsonb(created_at {later}))"
+    else:
+        spec = f"json_set(spec, '$.ticket.entered_at', created_at {later})"
+    installation.execute(
+        f"UPDATE queue_call SET spec = {spec}, created_at = created_at {later}, "
+        f"due_at = due_at {later}"
+    )
 
 
 def _read(folder: Path, name: str) -> bytes:

@@ -4,17 +4,21 @@ import json
 import os
 import re
 import socket
+import sqlite3
 import tempfile
 import uuid
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, closing, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import urlsplit
 
+import identity_provider
+from carrier import Carrier
 from client import Client
 from processes import background, run
 from receiver import Receiver, receive
+from seed_resources import tone
 
 ADDRESS = r"(127\.0\.0\.1:\d+)\D"
 CENTURY_DAYS = 36_500
@@ -31,10 +35,24 @@ class Installation:
     def data(self) -> Path:
         return self.folder / "data"
 
+    @property
+    def carrier(self) -> Carrier:
+        return Carrier(self.folder / "carrier.jsonl")
+
     def dialed_numbers(self) -> list[str]:
         """Returns the number of each call that reached the carrier. Call it after `all_roles`."""
-        events = map(json.loads, (self.folder / "carrier.jsonl").read_text().splitlines())
-        return [event["to"] for event in events if event["kind"] == "invite"]
+        return [event["to"] for event in self.carrier.events("invite")]
+
+    def spoken_texts(self) -> list[str]:
+        """Returns each text that reached the speech provider."""
+        return (self.folder / "spoken.txt").read_text().splitlines()
+
+    def execute(self, statement: str) -> None:
+        if self.database_url.startswith("postgres"):
+            psql(self.database_url, statement)
+        else:
+            with closing(sqlite3.connect(self.data / "yunling.db")) as connection:
+                connection.executescript(statement)
 
     def command(self, *arguments: str | Path) -> str:
         return run(self.binary, *arguments, "--config", self._write_settings())
@@ -54,7 +72,7 @@ class Installation:
     @contextmanager
     def all_roles(self, receiver_host: str = "127.0.0.1") -> Iterator[tuple[Client, Receiver]]:
         """Runs a full node, with the demo tenant pointed at a new carrier and receiver."""
-        options = ["--listen", "127.0.0.1:0", "--events", str(self.folder / "carrier.jsonl")]
+        options = ["--listen", "127.0.0.1:0", "--events", str(self.carrier.file)]
         options += ["--register-user", "demo", "--register-password", "demo-password"]
         with (
             background(self.binary, "carrier-sim", *options, ready=ADDRESS) as carrier,
@@ -85,6 +103,8 @@ class Installation:
         return Client(address).bearer((self.data / "operator.token").read_text().strip())
 
     def _write_settings(self, **extra: object) -> Path:
+        (self.folder / "voice.wav").write_bytes(tone())
+        speak = 'cd "$0" && printf "%s\\n" "$(cat)" >> spoken.txt && cat voice.wav'
         settings = {
             "node": "10000",
             "data_dir": str(self.data),
@@ -96,6 +116,8 @@ class Installation:
             "recordings": {"min_free_mib": 1},
             "exports": {"keep_days": CENTURY_DAYS},
             "sip_trace": {"keep": "all"},
+            "speech": {"command": ["sh", "-c", speak, str(self.folder)]},
+            "oidc": [identity_provider.SETTINGS],
         }
         file = self.folder / "yunling.yaml"
         file.write_text(json.dumps(settings | extra))

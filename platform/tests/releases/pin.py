@@ -13,6 +13,7 @@ from typing import Any
 import fixtures
 import responses
 import seed_calls
+import seed_centre
 import seed_resources
 import surface
 from demo import TOKEN
@@ -48,6 +49,8 @@ def _populate(installation: Installation) -> dict[str, Any]:
         seed_resources.create_resources(operator)
         credentials = seed_resources.create_credentials(operator)
         seed_calls.create_history(operator.basic(TOKEN))
+        seed_centre.create_history(operator, installation.carrier)
+        centre = seed_centre.create_waiting_work(operator, installation.carrier)
         work = seed_calls.create_paused_work(operator)
         seed_calls.create_pending_callbacks(operator, receiver)
     with installation.api_only() as operator:
@@ -56,6 +59,7 @@ def _populate(installation: Installation) -> dict[str, Any]:
         openapi = json.loads(run(installation.binary, "openapi"))
         return {
             **work,
+            "centre": centre,
             "credentials": credentials,
             "pending_callbacks": [item["id"] for item in seed_calls.pending_callbacks(operator)],
             "responses": responses.record(operator, openapi),
@@ -67,8 +71,13 @@ def _copy_demo_tenant(installation: Installation) -> None:
     with install(installation.binary, "sqlite") as scratch, scratch.dev():
         shutil.copytree(scratch.data / "demo", installation.data / "demo")
     tenant = installation.data / "demo/tenant.yaml"
-    name, retention = "        name: demo\n", f"        recording_keep_days: {CENTURY_DAYS}\n"
-    tenant.write_text(tenant.read_text().replace(name, name + retention))
+    fields = [
+        "name: demo",
+        f"recording_keep_days: {CENTURY_DAYS}",
+        # Each start replaces the address.
+        'agent_url: "http://127.0.0.1:1/dev/inbox/agent"',
+    ]
+    tenant.write_text(tenant.read_text().replace(fields[0], "\n        ".join(fields)))
 
 
 if __name__ == "__main__":

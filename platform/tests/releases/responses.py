@@ -6,9 +6,10 @@ import io
 import json
 import re
 from collections.abc import Iterator
+from datetime import UTC, datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any
-from urllib.parse import quote, urlsplit
+from urllib.parse import quote, urlencode, urlsplit
 
 from client import Client
 from demo import ACCOUNT, APPLICATION, TOKEN
@@ -16,8 +17,9 @@ from demo import ACCOUNT, APPLICATION, TOKEN
 #: GET operations whose response depends on the running process, the caller or the current time.
 TRANSIENT = re.compile(
     r"/(events|plan|system|me|policy|overview|prompt-packs|sign-in-options|live-conversations)$"
-    r"|/api/v1/(jobs|oidc|trunks|sessions|invitations)\b"
+    r"|/api/v1/(jobs|oidc|trunks|sessions|invitations|agent-states|wallboard)\b"
 )
+ACCOUNT_ZONE = timezone(timedelta(hours=8))
 #: Logs that grow while the test reads.
 LOGS = ("/api/v1/audit", "/api/v1/system/audit", "/api/v1/requests")
 #: Timeline texts are written for people at each request. This maps a release's wording to today's.
@@ -46,7 +48,7 @@ def record(operator: Client, openapi: Any) -> dict[str, Any]:
     for template, methods in openapi["paths"].items():
         if "get" in methods and not TRANSIENT.search(template):
             for path in _expand(operator, template):
-                responses[path] = read(operator, path)
+                responses[path] = _without_open_period(read(operator, path))
     return responses
 
 
@@ -56,7 +58,7 @@ def read(operator: Client, path: str) -> Any:
     response = client.get(path)
     if not isinstance(response, bytes):
         return response
-    if path.endswith(".csv"):
+    if urlsplit(path).path.endswith(".csv"):
         return list(csv.DictReader(io.StringIO(response.decode("utf-8-sig"))))
     return {"bytes": len(response), "sha256": hashlib.sha256(response).hexdigest()}
 
@@ -101,6 +103,25 @@ def _unsigned(value: object) -> object:
     return value
 
 
+def _without_open_period(response: Any) -> Any:
+    """Removes the duration of an agent's current period, which keeps growing."""
+    for period in response.get("periods", []) if isinstance(response, dict) else []:
+        if "endedAt" not in period:
+            del period["durationMs"]
+    return response
+
+
+def _fixed_range(path: str) -> str:
+    """Returns a query for operations that default to today or this month."""
+    now = datetime.now(UTC)
+    if path.startswith("/api/v1/reports/"):
+        since = now - timedelta(hours=1)
+        return f"?{urlencode({'since': since.isoformat(), 'until': now.isoformat()})}"
+    if path == "/api/v1/usage":
+        return f"?month={now.astimezone(ACCOUNT_ZONE):%Y-%m}"
+    return ""
+
+
 def _all_items(operator: Client, path: str) -> list[Any]:
     page = operator.get(path)
     found = items(page)
@@ -115,7 +136,9 @@ def _expand(operator: Client, template: str) -> list[str]:
     path = re.sub(r"\{(applicationSid|appid)\}/", f"{APPLICATION}/", path)
     parameter = re.search(r"/\{(\w+)\}", path)
     if not parameter:
-        if not items(read(operator, path)):
+        path += _fixed_range(path)
+        page = read(operator, path)
+        if not (page if isinstance(page, list) else items(page)):
             raise RuntimeError(f"{path} is empty: seed it, or add it to TRANSIENT")
         return [path]
     collection, field = PARAMETERS.get(parameter[1], (path[: parameter.start()], "key"))

@@ -6,6 +6,8 @@ from pathlib import Path
 from processes import run
 from surface_api import api_items, error_items
 from surface_cli import Runner, command_items, config_items
+from surface_cti import cti_items, record
+from surface_phonekit import phonekit_items
 from surface_source import read_sources, source_items
 
 # Pinned items that described the server wrongly, and the items that replace them.
@@ -25,12 +27,15 @@ def runner(binary: Path) -> Runner:
 
 
 def collect(binary: Path, root: Path) -> set[str]:
+    sources = read_sources(root)
     return {
         *api_items(json.loads(run(binary, "openapi"))),
         *error_items(json.loads(run(binary, "openapi", "--error-codes"))),
         *command_items(runner(binary)),
         *config_items(runner(binary)),
-        *source_items(read_sources(root)),
+        *cti_items(json.loads(record(binary))),
+        *source_items(sources),
+        *phonekit_items(sources),
     }
 
 

@@ -10,12 +10,14 @@ Sources = dict[str, str]
 
 PYTHON_SDK = "openapi/sdk/python/src/yunling/"
 TYPESCRIPT_SDK = "openapi/sdk/typescript/src/"
+PHONEKIT = "phonekit/src/"
 DECLARATION = r"(?m)^export (?:async )?(class|interface|type|function|const)\*? (\w+)"
 MEMBER = r"(?m)^  (?:(?:async|readonly|static|get) )*\*?(\w+)\??[(:<]"
 
 
 def read_sources(root: Path) -> Sources:
     files = [*root.glob(f"{PYTHON_SDK}**/*.py"), *root.glob(f"{TYPESCRIPT_SDK}**/*.ts")]
+    files.extend(root.glob(f"{PHONEKIT}**/*.ts"))
     for folder in ("platform", "switch", "workers"):
         files.extend((root / folder).rglob("*.rs"))
     names = (str(file.relative_to(root)) for file in files)

@@ -10,7 +10,9 @@ import surface
 from fixtures import ROOT, releases
 from surface_api import api_items, error_items
 from surface_cli import command_items, config_items
-from surface_source import read_sources, source_items
+from surface_cti import UNKNOWN, cti_items, record
+from surface_phonekit import phonekit_items
+from surface_source import PHONEKIT, read_sources, source_items
 
 BINARY = Path(os.environ["YUNLING_BIN"])
 run = surface.runner(BINARY)
@@ -31,6 +33,30 @@ class Surface(unittest.TestCase):
                         + "\n".join(missing)
                     )
 
+    def test_every_catalogued_metric_is_collected(self):
+        """The catalogue also has the names that reach a macro through a variable."""
+        (catalogue,) = ROOT.glob("platform/**/metrics.txt")
+        rows = [line.split() for line in catalogue.read_text().splitlines()]
+        items = {f"metric {row[1]}" for row in rows if row and not row[0].startswith("#")}
+        self.assertTrue(items)
+        self.assertEqual(items - current(), set())
+
+    def test_cti_probes_find_only_what_the_server_reads(self):
+        self.assertIn("cti-parameter pause.pauseCause", current())
+        self.assertEqual([item for item in current() if UNKNOWN in item], [])
+
+    def test_phonekit_types_can_move_and_be_named(self):
+        inline = {f"{PHONEKIT}index.ts": 'export interface A { b: { c?: "d" }; }\n'}
+        moved = {
+            f"{PHONEKIT}index.ts": 'export type { A } from "./api/a.js";\n',
+            f"{PHONEKIT}api/a.ts": 'import type { B } from "../b.js";\n'
+            "export interface A {\n  /** Not {e: f}. */\n  b: B;\n}\n",
+            f"{PHONEKIT}b.ts": 'export type B = { c?: "d" };\n',
+        }
+        expected = {"phonekit A", "phonekit A.b", "phonekit A.b.c", 'phonekit-value A.b.c "d"'}
+        self.assertEqual(set(phonekit_items(inline)), expected)
+        self.assertEqual(set(phonekit_items(moved)), expected)
+
 
 class Removals(unittest.TestCase):
     """Renames things in what a collector reads, and expects the old names to be reported."""
@@ -41,7 +67,8 @@ class Removals(unittest.TestCase):
                 text = text.replace(name, f"{name[:-2]}x{name[-2:]}")
             return text
 
-        missing = surface.missing(releases()[0], set(collect(rename)))
+        items = set(collect(rename))
+        missing = {item for release in releases() for item in surface.missing(release, items)}
         for name, item in cases.items():
             with self.subTest(name):
                 self.assertIn(item, current())
@@ -87,6 +114,7 @@ class Removals(unittest.TestCase):
         sources = read_sources(ROOT).items()
         cases = {
             "yunling_trunk_up": "metric yunling_trunk_up",
+            "yunling_trunk_skipped_total": "metric yunling_trunk_skipped_total",
             "switch_legs_live": "metric switch_legs_live",
             "YUNLING_LOG": "env YUNLING_LOG",
             "create_voice_notice": "sdk-python Operations.create_voice_notice",
@@ -95,3 +123,32 @@ class Removals(unittest.TestCase):
             "export { Pages": "sdk-typescript Pages",
         }
         self.check(lambda rename: source_items({p: rename(text) for p, text in sources}), cases)
+
+    def test_cti(self):
+        cases = {
+            "consultCancel": "cti-operation consultCancel",
+            "sendDtmf.digits": "cti-parameter sendDtmf.digits",
+            "auth.encryptNumber": "cti-parameter auth.encryptNumber",
+            "wsAddr": "cti-reply auth.wsAddr string",
+            "statusMsg": "cti-message reply.statusMsg string",
+            '"ping"': "cti-message ping",
+            '"control"': "cti-event control",
+            "userNumberShown": "cti-event call.userNumberShown string",
+            "idle": "cti-value call.callState 'idle'",
+            "22010": "cti-code signed-off 22010",
+        }
+        self.check(lambda rename: cti_items(json.loads(rename(record(BINARY)))), cases)
+
+    def test_phonekit(self):
+        sources = read_sources(ROOT).items()
+        cases = {
+            "holdCall": "phonekit PhoneKitApi.holdCall",
+            "digits": "phonekit PhoneKitApi.sendDtmf.digits",
+            "warning": "phonekit Events.warning",
+            "isMuted": "phonekit Events.mute.isMuted",
+            "userArea": "phonekit CallEvent.userArea",
+            "onConnEvent": "phonekit InitialParams.onConnEvent",
+            "auth_succ": 'phonekit-value ConnEvent "auth_succ"',
+            "90007": "phonekit-code 90007",
+        }
+        self.check(lambda rename: phonekit_items({p: rename(text) for p, text in sources}), cases)
