@@ -45,7 +45,7 @@ class Cluster:
     def __init__(self, binary: Path, stack: ExitStack) -> None:
         self.binary = binary
         self.stack = stack
-        self.network = stack.enter_context(_reserve_network())
+        self.network = stack.enter_context(reserve_network())
         self.folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="yunling-")))
         # As root, PostgreSQL runs as another user, which must reach its folder.
         self.folder.chmod(0o711)
@@ -192,7 +192,7 @@ class Cluster:
 
 
 @contextmanager
-def _reserve_network() -> Iterator[str]:
+def reserve_network() -> Iterator[str]:
     """Reserves a loopback /24, so that several clusters can run at once."""
     for third in range(256):
         with socket.socket(type=socket.SOCK_DGRAM) as guard:

@@ -1,5 +1,6 @@
 """Runs commands and long-lived processes."""
 
+import json
 import os
 import shutil
 import signal
@@ -7,6 +8,7 @@ import subprocess
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 from checks import PATIENCE_S, until
 
@@ -40,6 +42,11 @@ def run(*command: str | Path, user: str | None = None) -> str:
     if result.returncode:
         raise RuntimeError(f"{command} failed:\n{result.stdout}{result.stderr}")
     return result.stdout
+
+
+def read_lines(file: Path) -> list[Any]:
+    """Reads the complete JSON lines of a log that is still being written."""
+    return [json.loads(line) for line in file.read_text().split("\n")[:-1] if line.startswith("{")]
 
 
 class Daemon:

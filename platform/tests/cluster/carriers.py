@@ -1,40 +1,12 @@
 """Controls the simulated carriers and reads their event logs."""
 
-import json
-import socket
-import uuid
-from collections.abc import Sequence
 from dataclasses import dataclass, field
-from pathlib import Path
 from typing import Any
 
-from checks import PATIENCE_S, until
+from checks import until
 from cluster import CARRIERS, EDGE, Cluster
-
-
-def sip_request(
-    source: str, target: str, method: str, uri: str, headers: Sequence[str] = (), body: str = ""
-) -> str:
-    """Sends a request to port 5060 of `target`, and returns its final response."""
-    with socket.socket(type=socket.SOCK_DGRAM) as udp:
-        udp.bind((source, 0))
-        udp.settimeout(PATIENCE_S)
-        token = uuid.uuid4().hex
-        lines = [
-            f"{method} {uri} SIP/2.0",
-            f"Via: SIP/2.0/UDP {source}:{udp.getsockname()[1]};branch=z9hG4bK{token}",
-            f"From: <sip:test@{source}>;tag=1",
-            *([] if any(line.startswith("To:") for line in headers) else [f"To: <{uri}>"]),
-            f"Call-ID: {token}",
-            f"CSeq: 1 {method}",
-            "Max-Forwards: 70",
-            *headers,
-            f"Content-Length: {len(body)}",
-        ]
-        udp.sendto("\r\n".join([*lines, "", body]).encode(), (target, 5060))
-        while (response := udp.recv(65536).decode()).startswith("SIP/2.0 1"):
-            pass
-        return response
+from daemons import read_lines
+from sip import send_order
 
 
 @dataclass
@@ -100,12 +72,5 @@ class Carriers:
         self.order(number, {"dial": {"address": address, "to": to, **options}}, carrier)
 
     def order(self, number: str, order: object, carrier: str = "carrier-a") -> None:
-        ip = self._cluster.ip(CARRIERS[carrier])
-        headers = ["Content-Type: application/json"]
-        response = sip_request(ip, ip, "MESSAGE", f"sip:{number}@{ip}", headers, json.dumps(order))
+        response = send_order(self._cluster.ip(CARRIERS[carrier]), number, order)
         assert response.startswith("SIP/2.0 200"), response
-
-
-def read_lines(file: Path) -> list[Any]:
-    """Reads the complete JSON lines of a log that is still being written."""
-    return [json.loads(line) for line in file.read_text().split("\n")[:-1] if line.startswith("{")]

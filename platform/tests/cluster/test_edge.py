@@ -6,10 +6,10 @@ import socket
 import unittest
 from contextlib import ExitStack
 
-from carriers import sip_request
 from checks import PATIENCE_S, until
 from cluster import CARRIERS, EDGE, NODES
 from rig import CONVERSATIONS, WAITING_LINE, Rig
+from sip import sip_request
 
 
 class Edge(unittest.TestCase):

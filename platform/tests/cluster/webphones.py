@@ -3,9 +3,8 @@
 import json
 from typing import Any
 
-from carriers import read_lines
 from cluster import SAMPLES
-from daemons import Daemon, find
+from daemons import Daemon, find, read_lines
 from demo import APPLICATION
 from rig import WEBPHONES, Rig
 
