@@ -141,6 +141,14 @@ pub(crate) const SCRIPTS: &[Script] = &[
         postgres: false,
     },
     Script {
+        name: "soak",
+        commands: &[&["python3", "-m", "checks", "platform/tests/soak"]],
+        tools: &[PYTHON],
+        npm: &[],
+        python: Some("platform/tests/soak/requirements.txt"),
+        postgres: false,
+    },
+    Script {
         name: "speech",
         commands: &[&["python3", "-m", "checks", "platform/tests/speech"]],
         tools: &[PYTHON],
