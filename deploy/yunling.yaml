@@ -108,9 +108,12 @@ phones:
   digest_sha256: false
   # The address that browsers send audio to. Default: the one written into SDP.
   # webrtc_address: "203.0.113.10"
-  # STUN and TURN servers for browsers. Signed-in agents receive the credential. Default: none.
+  # STUN and TURN servers for browsers: stun:, stuns:, turn: or turns: URLs. A TURN entry needs
+  # `secret`, or else a fixed `username` and `credential`, which every agent receives. Default: none.
   # ice_servers:
-  #   - { urls: ["turn:turn.example.com:3478"], username: agents, credential: "change-me" }
+  #   - urls: ["turn:turn.example.com:3478"]
+  #     secret: "change-me"                      # coturn's static-auth-secret
+  #     ttl_s: 14400                             # lifetime of an agent's credential, 10 to 604800
 
 callbacks:
   # Callbacks to private, loopback and link-local addresses are blocked when connecting, except in

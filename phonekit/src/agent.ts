@@ -44,7 +44,7 @@ export class Agent {
     this.connection = new Connection(this.server, identity, token ? { token } : { pwd }, {
       conn: (event) => this.emit("conn", event),
       authenticated: (data) => this.authenticated(data),
-      renewed: (password) => this.phone.heartbeat(password),
+      renewed: (password, iceServers) => this.phone.heartbeat(password, iceServers),
       event: (event) => this.receive(event),
       stopped: (reason) => this.stopped(reason),
     });

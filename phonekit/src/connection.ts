@@ -1,5 +1,5 @@
 import { Failure, SUCCESS, within } from "./errors.js";
-import { parseMessage, type AuthData, type Params, type ServerEvent } from "./protocol.js";
+import { parseMessage, type AuthData, type Params, type Renewal, type ServerEvent } from "./protocol.js";
 import type { ConnEvent, Reply } from "./types.js";
 
 /** Leaves a margin within the 10 s promised for every callback. */
@@ -18,7 +18,7 @@ const FINAL_CODES = ["10005", "10006", "10009"];
 export interface Listener {
   conn(event: ConnEvent): void;
   authenticated(data: AuthData): void;
-  renewed(sipPwd: string): void;
+  renewed(sipPwd: string, iceServers?: RTCIceServer[]): void;
   event(event: ServerEvent): void;
   /** The connection has closed and will not be retried. */
   stopped(reason: Reply | Failure): void;
@@ -134,9 +134,9 @@ export class Connection {
   private async ping(): Promise<void> {
     // The silence timer handles a missing reply.
     const reply = await this.request("ping", {}).catch(() => undefined);
-    const { resumeToken, sipPwd } = reply?.data ?? {};
+    const { resumeToken, sipPwd, iceServers }: Renewal = reply?.data ?? {};
     if (resumeToken && this.resume) this.resume = { ...this.resume, token: resumeToken, renewedAt: Date.now() };
-    if (sipPwd) this.listener.renewed(sipPwd);
+    if (sipPwd) this.listener.renewed(sipPwd, iceServers);
   }
 
   private drop(reason: Reply | Failure = new Failure("unreachable")): void {

@@ -25,6 +25,9 @@ export interface AuthData extends InitialData {
   isReplayed: Flag;
 }
 
+/** The reply to `ping`. Older servers omit `iceServers`. */
+export type Renewal = Partial<Pick<AuthData, "resumeToken" | "sipPwd" | "iceServers">>;
+
 export function isRecord(value: unknown): value is Params {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }

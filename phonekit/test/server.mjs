@@ -27,6 +27,7 @@ export class MockServer {
   /** Operation to reply fields, or to null for no reply. */
   replies = {};
   auth = {};
+  ping = {};
   sipPwd = "sip-secret";
   seq = 0;
   invites = 0;
@@ -68,7 +69,7 @@ export class MockServer {
         agentName: "", pauseCause: "", isSupervisor: "0", iceServers: [], resumeToken: "resume-secret",
         stream: "s1", seq: String(this.seq), isReplayed: params.stream ? "1" : "0", ...this.auth,
       },
-      ping: { sipPwd: this.sipPwd, resumeToken: "renewed-secret" },
+      ping: { sipPwd: this.sipPwd, resumeToken: "renewed-secret", ...this.ping },
     }[op];
     socket.send(JSON.stringify({ type: "reply", id, statusCode: "00000", statusMsg: "success", data, ...this.replies[op] }));
     const workStatus = { login: "ready", ready: "ready", pause: "pause", logout: "" }[op];

@@ -106,6 +106,46 @@ test("a reloaded page attaches before dialling and uses the server's ICE servers
   assert.deepEqual(plain(page.peer.config.iceServers), server.auth.iceServers);
 });
 
+const turn = (username) => [{ urls: ["turn:turn.test"], username, credential: "password" }];
+
+async function heartbeat({ server, page }, iceServers) {
+  server.ping = { iceServers };
+  const count = server.received("ping").length;
+  server.cti.send('{"type": "ping"}');
+  await until(() => server.received("ping").length > count);
+  await page.flush();
+}
+
+test("each call uses the ICE servers of the latest reply that has any", async (t) => {
+  const { server, page, kit } = await setUp(t);
+  server.auth = { iceServers: turn("first") };
+  await page.initial();
+  await kit.login({ phoneType: 3 });
+  const steps = [
+    ["an older server's ping", () => heartbeat({ server, page }, undefined), turn("first")],
+    ["a ping", () => heartbeat({ server, page }, turn("second")), turn("second")],
+    ["an older server's ping after a newer one's", () => heartbeat({ server, page }, undefined), turn("second")],
+    ["a ping with an empty list", () => heartbeat({ server, page }, []), []],
+    ["a reconnection", () => page.reconnect(), turn("first")],
+  ];
+  for (const [name, step, expected] of steps) {
+    await step();
+    server.invite({ auto: true });
+    await server.response(200);
+    assert.deepEqual(plain(page.peer.config.iceServers), expected, name);
+  }
+});
+
+test("a call uses ICE servers that were renewed while it rang", async (t) => {
+  const { server, page, kit } = await signedIn(t);
+  server.invite();
+  await server.response(180);
+  await heartbeat({ server, page }, turn("renewed"));
+  await kit.answer();
+  await server.response(200);
+  assert.deepEqual(plain(page.peer.config.iceServers), turn("renewed"));
+});
+
 test("a new INVITE replaces the session, and the last event ends it without a BYE", async (t) => {
   const { server, page } = await talking(t);
   const first = page.peer;

@@ -11,7 +11,8 @@ const NETWORK_CAUSES = ["RTP Timeout", "Connection Error", "Request Timeout", "N
 
 interface Context {
   speaker: Speaker;
-  iceServers: RTCIceServer[];
+  /** Read at the answer, because TURN credentials can expire while the call rings. */
+  iceServers(): RTCIceServer[];
   warn: Warn;
   /** `isLost`: the network failed, and the server should call again. */
   ended(isLost: boolean): void;
@@ -50,7 +51,7 @@ export class Call {
     this.phase = "answered";
     this.context.speaker.stop();
     try {
-      this.session.answer({ mediaStream: this.microphone, pcConfig: { iceServers: this.context.iceServers } });
+      this.session.answer({ mediaStream: this.microphone, pcConfig: { iceServers: this.context.iceServers() } });
     } catch (error) {
       this.end();
       throw error;

@@ -41,8 +41,8 @@ export class WebPhone {
   }
 
   /** The server's heartbeat drives upkeep, because browsers throttle timers in background tabs. */
-  heartbeat(sipPwd: string): void {
-    if (this.account) this.account.sipPwd = sipPwd;
+  heartbeat(sipPwd: string, iceServers?: RTCIceServer[]): void {
+    if (this.account) this.account = { ...this.account, sipPwd, iceServers: iceServers ?? this.account.iceServers };
     this.registration?.setPassword(sipPwd);
     if (this.isWanted && (!this.isAttached || ++this.heartbeats % HEARTBEATS_PER_REGISTER === 0)) this.maintain();
   }
@@ -104,7 +104,7 @@ export class WebPhone {
     this.call?.end();
     const call = (this.call = new Call(session, {
       speaker: this.speaker,
-      iceServers: this.account?.iceServers ?? [],
+      iceServers: () => this.account?.iceServers ?? [],
       warn: this.warn,
       ended: (isLost) => {
         this.call = undefined;

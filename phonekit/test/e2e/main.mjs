@@ -1,5 +1,6 @@
 // The `webphone` suite: PhoneKit in Chromium against the real server and the simulated carrier.
 import { after, describe, it } from "node:test";
+import "./turn.mjs";
 import "./page.mjs";
 import "./calls.mjs";
 import "./transfers.mjs";
@@ -9,8 +10,13 @@ import "./crm.mjs";
 import { Platform } from "./support/platform.mjs";
 import { scenarios, Tenant } from "./support/tenant.mjs";
 
-const platform = new Platform();
-const tests = scenarios.map((scenario, index) => ({ ...scenario, tenant: new Tenant(platform, index, scenario.options) }));
+// ICE servers apply to a whole node, so TURN tests have their own.
+const [platform, turnPlatform] = [new Platform(), new Platform()];
+const tests = scenarios.map((scenario, index) => {
+  const { options } = scenario;
+  return { ...scenario, tenant: new Tenant(options.hasTurn ? turnPlatform : platform, index, options) };
+});
+const tenants = tests.flatMap(({ tenant }) => [tenant, tenant.neighbour ?? []].flat());
 
 function define({ name, run, tenant }) {
   it(name, { timeout: 240_000 }, async () => {
@@ -31,9 +37,10 @@ const group = (name, concurrency) =>
   describe(name, { concurrency }, () => tests.filter(({ options }) => (options.group ?? "normal") === name).forEach(define));
 
 // Not in a `before` hook, whose error the reporter would not show.
-await platform.start(tests.flatMap(({ tenant }) => [tenant, tenant.neighbour ?? []].flat()));
+await platform.start(tenants.filter((tenant) => tenant.platform === platform));
+await turnPlatform.start(tenants.filter((tenant) => tenant.platform === turnPlatform), { hasTurn: true });
 describe("webphone", () => {
-  after(() => platform.stop());
+  after(() => Promise.all([platform.stop(), turnPlatform.stop()]));
   describe("in parallel", { concurrency: true }, () => {
     group("waiting", 3);
     group("normal", 3);

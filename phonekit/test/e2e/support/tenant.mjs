@@ -16,7 +16,7 @@ export const scenarios = [];
 
 /**
  * Declares a test. Options: `group` (see main.mjs), fields for the `queue` sales and the `agent` 1001, `hasRoles` (1003 is a
- * supervisor and 1002 is not), `hasCallbacks`, and `neighbour` (the options of a second account).
+ * supervisor and 1002 is not), `hasCallbacks`, `hasTurn`, and `neighbour` (the options of a second account).
  */
 export function scenario(name, ...rest) {
   scenarios.push({ name, run: rest.pop(), options: rest.pop() ?? {} });
