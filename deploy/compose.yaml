@@ -28,6 +28,7 @@ services:
       YUNLING_DEMO_TOKEN:
     volumes:
       - ../yunling:/usr/local/bin/yunling:ro
+      # Keep certificates in this folder. Mounted singly, they would keep their old content on renewal.
       - .:/etc/yunling:ro
       # the host's trusted roots, for callbacks over https
       - /etc/ssl/certs:/etc/ssl/certs:ro

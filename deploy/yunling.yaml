@@ -28,8 +28,8 @@ http:
   # Required. Serves the published API, the admin API (/api/v1), /docs, /healthz and /metrics.
   # For access from other machines, set `tls` or use a reverse proxy (see nginx.conf).
   listen: "127.0.0.1:8080"
-  # Serve HTTPS and WSS on `listen`. PEM files, read at startup. Also set public_url, and set
-  # metrics_listen to keep /metrics private. Default: plain HTTP.
+  # Serve HTTPS and WSS on `listen`. PEM files, reloaded when they change. Also set public_url, and
+  # set metrics_listen to keep /metrics private. Default: plain HTTP.
   # tls: { certificate: ./fullchain.pem, key: ./privkey.pem }
   # The server's public URL, used as the base of links. Default: http:// and `listen`.
   # It may end in a path, such as https://example.com/voice.
@@ -80,8 +80,8 @@ sip:
   listen: ["udp:127.0.0.1:5060", "tcp:127.0.0.1:5060"]
   # The address advertised to carriers, if the node is behind NAT. Default: `listen`.
   # public_address: "203.0.113.10"
-  # The certificate and key (PEM) of tls: listeners, read at startup. Also used as the client
-  # certificate for carriers that request one.
+  # The certificate and key (PEM) of tls: listeners, reloaded when they change. Also used as the
+  # client certificate for carriers that request one.
   # tls: { certificate: ./sip.crt, key: ./sip.key }
   # DNS servers for trunk host names. Default: the system resolver and /etc/hosts.
   # dns: ["127.0.0.1:53"]

@@ -23,11 +23,14 @@ services:
     <<: *service
     profiles: [edge]
     image: nginx:stable
+    # At least worker_rlimit_nofile, which cannot raise a container's limit.
     ulimits: { nofile: 65536 }
     volumes:
+      - ../nginx-main.conf:/etc/nginx/nginx.conf:ro
       - ./nginx.conf:/etc/nginx/conf.d/default.conf:ro
-      - ./yunling.pem:/etc/ssl/certs/yunling.pem:ro
-      - ./yunling.key:/etc/ssl/private/yunling.key:ro
+      # yunling.pem and yunling.key. Mounted singly, they would keep their old content on renewal.
+      - ./tls:/etc/ssl/certs:ro
+      - ./tls:/etc/ssl/private:ro
 
   yunling:
     extends: { file: ../compose.yaml, service: yunling }

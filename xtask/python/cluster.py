@@ -159,10 +159,8 @@ class Cluster:
         server.wait_until((self.folder / "kamailio_ctl").exists)
 
     def _start_nginx(self) -> None:
-        edge, key = self.ip(EDGE), self.folder / "yunling.key"
-        options = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"]
-        options += ["-subj", f"/CN={edge}", "-addext", f"subjectAltName=IP:{edge}"]
-        run(find("openssl"), "req", "-x509", *options, "-keyout", key, "-out", self.certificate)
+        edge = self.ip(EDGE)
+        make_certificate(edge, self.certificate, self.folder / "yunling.key")
         edits = {
             "listen 443": f"listen {edge}:8443",
             "/etc/ssl/certs/": "",
@@ -189,6 +187,13 @@ class Cluster:
     def _write(self, name: str, text: str) -> Path:
         (self.folder / name).write_text(text)
         return self.folder / name
+
+
+def make_certificate(address: str, certificate: Path, key: Path) -> None:
+    """Writes a self-signed certificate for an IP address."""
+    options = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"]
+    options += ["-subj", f"/CN={address}", "-addext", f"subjectAltName=IP:{address}"]
+    run(find("openssl"), "req", "-x509", *options, "-keyout", key, "-out", certificate)
 
 
 @contextmanager

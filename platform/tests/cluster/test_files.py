@@ -58,6 +58,6 @@ class Files(unittest.TestCase):
         services = run(find("docker-compose"), "-f", file, *profiles, "config", "--services")
         expected = {"kamailio", "nginx", "yunling", "postgres", "prometheus", "grafana"}
         self.assertEqual(set(services.split()), expected)
-        mounted = re.findall(r"- \./(\S+?):", file.read_text())
+        mounted = re.findall(r"- (\.\.?/\S+?):", file.read_text())
         missing = {name for name in mounted if not (SAMPLES / name).exists()}
-        self.assertEqual(missing, {"secret.key", "yunling.key", "yunling.pem"})
+        self.assertEqual(missing, {"./secret.key", "./tls"})
