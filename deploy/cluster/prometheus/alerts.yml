@@ -91,3 +91,87 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A bug ended a call on {{ $labels.instance }}. The log has the details."
+
+      - alert: YunlingSipOverloaded
+        expr: sum by (instance) (increase(switch_sip_dropped_total{why=~"connections|errands|inbox|strays"}[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.instance }} keeps dropping SIP messages because a queue is full."
+
+      # `pace` and `ring` are limits by design, not overload.
+      - alert: YunlingDiagnosticsDropped
+        expr: sum by (instance) (increase(yunling_request_log_dropped_total{why!="pace"}[5m])) > 0 or sum by (instance) (increase(yunling_sip_trace_dropped_total{why!="ring"}[5m])) > 0 or sum by (instance) (increase(yunling_trace_spans_dropped_total[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.instance }} keeps dropping request logs, SIP traces or spans."
+
+      - alert: YunlingInboundCallsRefused
+        expr: sum by (code) (increase(yunling_inbound_refused_total{code=~"486|503"}[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Inbound calls keep being refused with {{ $labels.code }}."
+
+      - alert: YunlingCtiConnectionsRefused
+        expr: sum by (instance) (increase(yunling_cti_connections_refused_total[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.instance }} keeps refusing CTI sockets because too many are unauthenticated."
+
+      - alert: YunlingForwardingLoop
+        expr: sum(increase(yunling_forwarding_loops_total[15m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "A forwarded call came back in a loop and was stopped."
+
+      - alert: YunlingCertificateReloadFailed
+        expr: sum by (instance) (increase(yunling_certificate_reloads_total{outcome="failed"}[15m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.instance }} could not load a changed certificate and kept the old one."
+
+      - alert: YunlingSpeechFailing
+        expr: sum by (instance) (rate(yunling_speech_requests_total{outcome="failed"}[10m])) / sum by (instance) (rate(yunling_speech_requests_total{outcome=~"ok|failed"}[10m])) > 0.05
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Over 5% of text-to-speech requests fail on {{ $labels.instance }}."
+
+      - alert: YunlingSpeechThrottled
+        expr: sum(increase(yunling_speech_requests_total{outcome="throttled"}[5m])) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The text-to-speech provider keeps answering 429. Check its quota."
+
+      - alert: YunlingQueueWaitLong
+        expr: max(yunling_queue_longest_wait_seconds) > 300
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "A caller has waited in a queue for over 5 minutes."
+
+      - alert: YunlingQueueUnstaffed
+        expr: sum(yunling_queue_unstaffed_callers) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Callers wait in a queue that has no agent on duty."
+
+      - alert: YunlingQueueCallersLost
+        expr: sum(increase(yunling_queue_visits_total{exit=~"abandoned|full|late|nobody"}[15m])) > 10 and sum(rate(yunling_queue_visits_total{exit=~"abandoned|full|late|nobody"}[15m])) / sum(rate(yunling_queue_visits_total{exit!="closed"}[15m])) > 0.2
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Over 20% of callers leave open queues without an agent or a call-back."
+
+      # Phones also leave when a shift ends, so this requires waiting callers.
+      - alert: YunlingPhonesLost
+        expr: sum by (type) (yunling_phones_registered) < sum by (type) (yunling_phones_registered offset 10m) / 2 and sum by (type) (yunling_phones_registered offset 10m) >= 10 and on () sum(yunling_queue_waiting_callers) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Over half of the {{ $labels.type }} phones went offline while callers wait."

@@ -1,4 +1,4 @@
-"""Checks the compose file, the alert rules and the dashboard of deploy/cluster."""
+"""Checks the compose file, alert rules and dashboard of deploy/cluster, and the systemd unit."""
 
 import json
 import re
@@ -11,6 +11,7 @@ from daemons import find, run
 
 CATALOGUE = SAMPLES.parents[1] / "platform/src/telemetry/metrics.txt"
 ALERTS = SAMPLES / "prometheus/alerts.yml"
+MONITORING = SAMPLES.parents[1] / "docs/operations/monitoring.md"
 SUFFIXES = {"histogram": ("_bucket", "_sum", "_count"), "summary": ("", "_sum", "_count")}
 
 
@@ -18,7 +19,7 @@ def unknown_metrics(expressions: list[str]) -> set[str]:
     rows = re.findall(r"(?m)^(\w+) +(\w+)", CATALOGUE.read_text())
     known = {name + suffix for kind, name in rows for suffix in SUFFIXES.get(kind, ("",))}
     # Without labels, ranges, functions and operators, only metric names remain.
-    other = r"\{.*?\}|\[.*?\]|\bby \(.*?\)|\w+ ?(?=\(|by )|\bunless\b"
+    other = r"\{.*?\}|\[.*?\]|\bby \(.*?\)|\w+ ?(?=\(|by )|\b(unless|and|or|offset)\b"
     names = re.findall(r"[a-z_]\w+", re.sub(other, " ", "\n".join(expressions)))
     return set(names) - known - {"up"}
 
@@ -51,6 +52,20 @@ class Files(unittest.TestCase):
         self.assertEqual(unknown_metrics(alerts + dashboard_queries()), set())
         wrong = 'sum by (a) (rate(gone_total{b="c"}[5m])) / max(switch_legs_live_count)'
         self.assertEqual(unknown_metrics([wrong]), {"gone_total", "switch_legs_live_count"})
+
+    def test_the_documented_alerts_are_the_rules(self) -> None:
+        documented = re.findall(r"(?m)^\| `(Yunling\w+)` \|", MONITORING.read_text())
+        self.assertCountEqual(documented, re.findall(r"- alert: (\w+)", ALERTS.read_text()))
+
+    def test_the_dashboard_shows_the_contact_centre(self) -> None:
+        names = re.findall(r"\byunling_(?:queue_|agents|phones_)\w*", CATALOGUE.read_text())
+        self.assertTrue(names)
+        queries = "\n".join(dashboard_queries())
+        self.assertEqual([name for name in names if f"{name}{{" not in queries], [])
+
+    def test_systemd_reloads_a_node_with_sighup(self) -> None:
+        unit = (SAMPLES.parent / "yunling.service").read_text()
+        self.assertIn("ExecReload=/bin/kill -HUP $MAINPID", unit.splitlines())
 
     def test_the_compose_file_is_valid_and_mounts_existing_files(self) -> None:
         profiles = [f"--profile={name}" for name in ("edge", "node", "database", "monitoring")]
