@@ -3,6 +3,7 @@
 
 #![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
 
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use crate::support::handsets::{CALLEE_HZ, CALLER_HZ, Handset, Handsets, THIRD_HZ};
@@ -11,11 +12,16 @@ use crate::support::records::{self, text};
 use crate::support::steps;
 use crate::support::stereo::{Stereo, stretches};
 use crate::support::talks::{Talk, TalkWorld};
+use crate::support::until;
 use futures_util::future::join_all;
 use serde_json::json;
 
 /// Recovery is done within this of the restart.
 const RECOVERY: Duration = Duration::from_secs(30);
+
+/// So much of each side is written before the kill, and must survive it. How far the file may lag
+/// is tested on simulated time, in the engine's `takes`.
+const SAVED_SAMPLES: usize = 14_000;
 
 /// A conversation that is killed on its way.
 struct Case {
@@ -82,21 +88,17 @@ async fn a_killed_node_closes_its_conversations_when_it_is_back() {
                 let talk =
                     Talk::start(world, &handsets["caller"], &handsets["callee"], &fields).await;
                 steps::run(case.name, &talk, &handsets, &json!({}), case.steps).await;
-                if case.records {
-                    // Three seconds, of which two have to be in the recording: the engine writes
-                    // one at a time.
-                    let callee = &handsets["callee"];
-                    let from = callee.hears(CALLER_HZ).await;
-                    crate::support::until("they talk", || {
-                        callee.heard().stretches(CALLER_HZ).last().unwrap().end >= from + 3_000_000
-                    })
-                    .await;
-                }
                 talk.sid
             }))
             .await,
         );
     }
+    let recordings = CASES.iter().filter(|case| case.records).count();
+    until("both sides of every recording are on disk", || {
+        let files = unfinished_recordings(&world.node.data_dir());
+        files.iter().filter(|file| least_heard(file) >= SAVED_SAMPLES).count() == recordings
+    })
+    .await;
     world.node.kill_9();
     let ended =
         world.carrier().events().into_iter().filter(|event| event["kind"] == "ended").count();
@@ -163,11 +165,25 @@ async fn check_recording(name: &str, url: &str) {
     let client = reqwest::Client::builder().no_proxy().build().unwrap();
     let answer = client.get(url).send().await.unwrap();
     assert_eq!(answer.status().as_u16(), 200, "{name}: {url}");
-    let recording = Stereo::read(&answer.bytes().await.unwrap());
-    for (side, channel, hz) in
-        [("caller", &recording.left, CALLER_HZ), ("callee", &recording.right, CALLEE_HZ)]
-    {
-        let samples: usize = stretches(channel, hz).iter().map(ExactSizeIterator::len).sum();
-        assert!(samples >= 14_000, "{name}: only {samples} samples of the {side} were saved");
-    }
+    let samples = least_heard(&Stereo::read(&answer.bytes().await.unwrap()));
+    assert!(samples >= SAVED_SAMPLES, "{name}: only {samples} samples of one side were saved");
+}
+
+/// The samples of the side that has fewer.
+fn least_heard(recording: &Stereo) -> usize {
+    let heard = |channel, hz| stretches(channel, hz).iter().map(ExactSizeIterator::len).sum();
+    usize::min(heard(&recording.left, CALLER_HZ), heard(&recording.right, CALLEE_HZ))
+}
+
+/// The recordings that are being written below a folder.
+fn unfinished_recordings(folder: &Path) -> Vec<Stereo> {
+    let paths = std::fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path());
+    let read = |path: PathBuf| match path.extension() {
+        _ if path.is_dir() => unfinished_recordings(&path),
+        Some(extension) if extension == "part" => {
+            vec![Stereo::unfinished(&std::fs::read(path).unwrap())]
+        }
+        _ => Vec::new(),
+    };
+    paths.flat_map(read).collect()
 }

@@ -16,7 +16,7 @@ use super::leg::{Due, EndedLeg, Leg, SAMPLES_PER_MS};
 use super::meter::Meter;
 use super::poll::{Poll, READY_AT_ONCE};
 use super::relay::DATAGRAM_LEN;
-use super::socket::{Inbox, arriving_now};
+use super::socket::{Inbox, Port, arriving_now};
 use super::takes::{FRAME, Takes};
 use super::ties::Ties;
 use super::track::{BEHIND, Now};
@@ -32,6 +32,10 @@ const MOST_BEHIND: Duration = Duration::from_millis(200);
 
 /// Commands carried out between two looks at the slots.
 const COMMANDS_AT_ONCE: usize = 256;
+
+/// Reads of one socket before the slots are served. After a stall, recordings move on to the present,
+/// so the packets that waited must be read first. Six reads fill a leg's track.
+const READS_AT_ONCE: usize = 6;
 
 /// One media thread and all it owns.
 pub(super) struct Shard {
@@ -300,21 +304,30 @@ impl Shard {
         for _ in 0..=self.by_key.len() * 2 / READY_AT_ONCE {
             for index in 0..ready {
                 let Some((seat, port)) = self.poll.socket(index) else { continue };
-                let passed = !self.ties.passed_to(seat).is_empty();
-                self.heard.begin(passed || self.ties.is_tracked(seat));
-                let sound = guarded(&mut self.seats, seat, |leg| {
-                    leg.receive(port, &mut self.inbox, &mut self.heard, &mut self.meter);
-                });
-                if !sound {
-                    self.end(seat);
-                } else if !self.heard.is_empty() {
-                    self.hand_on(seat);
+                for _ in 0..READS_AT_ONCE {
+                    self.read(seat, port);
+                    if !self.inbox.was_full() {
+                        break;
+                    }
                 }
             }
             if ready < READY_AT_ONCE {
                 break;
             }
             ready = self.poll.look_again();
+        }
+    }
+
+    fn read(&mut self, seat: u32, port: Port) {
+        let passed = !self.ties.passed_to(seat).is_empty();
+        self.heard.begin(passed || self.ties.is_tracked(seat));
+        let sound = guarded(&mut self.seats, seat, |leg| {
+            leg.receive(port, &mut self.inbox, &mut self.heard, &mut self.meter);
+        });
+        if !sound {
+            self.end(seat);
+        } else if !self.heard.is_empty() {
+            self.hand_on(seat);
         }
     }
 

@@ -152,12 +152,19 @@ pub(super) struct Datagram<'a> {
 pub(super) struct Inbox {
     headers: MultiHeaders<SockaddrStorage>,
     buffers: Box<[[u8; DATAGRAM_LEN]; BATCH]>,
+    /// Datagrams read since [`Inbox::was_full`] was last called.
+    read: usize,
 }
 
 impl Inbox {
     pub(super) fn new() -> Self {
         let headers = MultiHeaders::preallocate(BATCH, Some(cmsg_space!(TimeSpec)));
-        Self { headers, buffers: Box::new([[0; DATAGRAM_LEN]; BATCH]) }
+        Self { headers, buffers: Box::new([[0; DATAGRAM_LEN]; BATCH]), read: 0 }
+    }
+
+    /// Whether the last read filled every buffer, so that more may be waiting.
+    pub(super) fn was_full(&mut self) -> bool {
+        std::mem::take(&mut self.read) >= BATCH
     }
 
     /// Reads up to [`BATCH`] datagrams. An error (an ICMP message, or nothing to read) is the same
@@ -171,6 +178,7 @@ impl Inbox {
             return;
         };
         for message in messages {
+            self.read += 1;
             if message.flags.contains(MsgFlags::MSG_TRUNC) {
                 continue;
             }

@@ -327,6 +327,19 @@ mod tests {
         assert!(takes.is_empty());
     }
 
+    /// What a crash can lose, as docs/reference/recordings.md states it.
+    #[test]
+    fn the_recorder_is_at_most_1_1_s_behind() {
+        let (mut takes, orders) = takes(1_000);
+        begin(&mut takes, 1, ["a", "b"]);
+        let mut handed_on = 0;
+        for position in (0..40_000).step_by(80) {
+            takes.advance(position, said);
+            handed_on += 8_000 * written(&orders).0.len() as u64;
+            assert!(position - handed_on <= 8_800, "{handed_on} at {position}");
+        }
+    }
+
     #[test]
     fn a_disk_that_stands_still_for_long_loses_the_oldest_and_the_rest_stays_in_step() {
         let (mut takes, orders) = takes(3);

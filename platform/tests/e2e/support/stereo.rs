@@ -28,7 +28,16 @@ impl Stereo {
             (usize::try_from(spec.sample_rate).unwrap(), spec.channels, spec.bits_per_sample),
             (RATE_HZ, 2, 16)
         );
-        let samples: Vec<i16> = reader.samples().map(Result::unwrap).collect();
+        Self::of(&reader.samples().map(Result::unwrap).collect::<Vec<_>>())
+    }
+
+    /// From a file that is still being written, whose header has no length yet.
+    pub(crate) fn unfinished(file: &[u8]) -> Self {
+        let (samples, _) = file.get(44..).unwrap_or_default().as_chunks();
+        Self::of(&samples.iter().copied().map(i16::from_le_bytes).collect::<Vec<_>>())
+    }
+
+    fn of(samples: &[i16]) -> Self {
         let channel = |at: usize| samples.iter().copied().skip(at).step_by(2).collect();
         Self { left: channel(0), right: channel(1) }
     }

@@ -1,11 +1,13 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use yunling_switch_contract::{Codec, EventKind, LegId, Owner, Recording, RecordingId};
+use yunling_switch_contract::{
+    Codec, EventKind, LegId, Owner, PlayEnd, PlayId, PlayItem, PlayMode, Recording, RecordingId,
+};
 
 use super::super::g711;
 use super::super::handle::MediaLeg;
-use super::rig::{Peer, Rig};
+use super::rig::{GATE_MARK, Peer, Rig};
 
 fn recording(id: u64, file: &Path) -> Recording {
     Recording {
@@ -80,6 +82,38 @@ fn each_side_has_its_channel_in_step_and_without_a_gap() {
     assert!(left_whole && right_whole, "a gap");
     assert!(first_left.abs_diff(first_right) <= 160, "{first_left} {first_right}: out of step");
     assert!(last_left - first_left >= 11_000, "{first_left} to {last_left}");
+}
+
+#[test]
+fn what_arrives_while_the_shard_stalls_is_recorded() {
+    // A try in which this thread was paused too, and so sent less, proves nothing.
+    for _ in 0..20 {
+        let folder = tempfile::tempdir().unwrap();
+        let (file, rig) = (folder.path().join("a.wav"), Rig::new(1));
+        let (leg, mut peer) = connected(&rig, "a");
+        assert!(rig.plane.record(recording(1, &file)));
+        let gate = rig.gate.lock().unwrap();
+        leg.play(PlayId(1), vec![PlayItem::Mark(GATE_MARK)], PlayMode::Once);
+        assert!(matches!(rig.kind(), EventKind::PlayMark { .. }));
+        let began = Instant::now();
+        let mut most_late = Duration::ZERO;
+        for due in (0..20).map(|packet| began + Duration::from_millis(20 * packet)) {
+            std::thread::sleep(due.saturating_duration_since(Instant::now()));
+            peer.send(8, &[g711::encoded(6_000, Codec::Pcma); 160]);
+            most_late = most_late.max(due.elapsed());
+        }
+        drop(gate);
+        rig.expect_finished(PlayId(1), PlayEnd::Completed);
+        std::thread::sleep(Duration::from_millis(150));
+        rig.plane.stop_recording(Owner(7), RecordingId(1));
+        assert!(matches!(rig.kind(), EventKind::Recorded { failure: None, .. }));
+        if most_late < Duration::from_millis(30) && began.elapsed() < Duration::from_millis(800) {
+            let (first, last, is_whole) = stretch(&samples(&file).0, 6_000);
+            assert!(is_whole && last - first >= 19 * 160, "{first} to {last}");
+            return;
+        }
+    }
+    panic!("no try ran without a pause");
 }
 
 #[test]
