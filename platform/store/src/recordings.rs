@@ -190,6 +190,24 @@ pub async fn insert(tx: &impl ConnectionTrait, new: &NewRecording) -> Result<(),
     Ok(())
 }
 
+/// Deletes the row of a recording that never started.
+///
+/// # Errors
+/// The write failed.
+pub async fn discard(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RecordingId,
+) -> Result<(), StoreError> {
+    Entity::delete_many()
+        .filter(Column::Id.eq(id.as_str()))
+        .filter(Column::Account.eq(account.as_str()))
+        .filter(Column::State.eq(RecordingState::Writing.as_str()))
+        .exec(tx)
+        .await?;
+    Ok(())
+}
+
 /// Notes what became of a recording. Gives false, and changes nothing, where it was noted already.
 ///
 /// # Errors

@@ -95,6 +95,22 @@ pub async fn begin(
     Ok(Place { recording, file })
 }
 
+/// Removes a recording whose conversation ended before the engine was told of it.
+///
+/// # Errors
+/// The write failed.
+pub async fn discard(app: &App, account: &AccountId, id: &RecordingId) -> Result<(), StoreError> {
+    app.recording_context().ended(id);
+    let (account, id) = (account.clone(), id.clone());
+    let discarded = app.store().writer().write_patiently(Lane::Live, move |tx| {
+        Box::pin(async move {
+            voicemails::delete(tx, &account, &id).await?;
+            recordings::discard(tx, &account, &id).await
+        })
+    });
+    discarded.await
+}
+
 /// `{node}/{day}/{RE…}_D_2_{stamp}.wav`, as in the document's sample: two channels, one a side.
 fn key(node: &str, recording: &RecordingId, at: Micros, zone: chrono_tz::Tz) -> String {
     let stamp = at.stamp14(zone);

@@ -20,7 +20,7 @@ pub(crate) mod range;
 mod settle;
 pub(crate) mod voicemail_callback;
 
-pub use begin::{NotBegun, Place, begin};
+pub use begin::{NotBegun, Place, begin, discard};
 pub(crate) use context::RecordingContext;
 pub(crate) use expire::delete;
 pub use expire::expire;

@@ -86,9 +86,7 @@ impl Recorder {
 /// Nothing was recorded of what is noted too late.
 async fn give_up(app: App, account: AccountId, beginning: Beginning) {
     let Ok(Ok(place)) = beginning.await else { return };
-    let failure = Some(TOO_LATE.to_owned());
-    let end = End { duration_ms: 0, octets: 0, lost_ms: 0, failure };
-    if let Err(error) = recordings::publish(&app, &account, &place.recording, end).await {
+    if let Err(error) = recordings::discard(&app, &account, &place.recording).await {
         tracing::error!(%error, "failed to remove the entry of a recording that never started");
     }
 }

@@ -202,6 +202,47 @@ async fn what_was_told_to_begin_is_told_to_end() {
     assert!(exchange.rig.script.dials().is_empty());
 }
 
+/// Blocks the store's writer until the result is dropped.
+async fn hold_writer(exchange: &Exchange) -> oneshot::Sender<()> {
+    let ((held, is_held), (release, released)) = (oneshot::channel(), oneshot::channel());
+    let writer = exchange.rig.app.store().writer().clone();
+    tokio::spawn(async move {
+        let holding = writer.write(Lane::Live, move |_| {
+            Box::pin(async move {
+                let _ = held.send(());
+                let _ = released.await;
+                Ok::<_, StoreError>(())
+            })
+        });
+        holding.await
+    });
+    is_held.await.expect("the writer is held");
+    release
+}
+
+#[tokio::test]
+async fn a_call_that_ends_before_its_recording_starts_leaves_no_failed_recording() {
+    let exchange = Exchange::open().await;
+    let clicked = exchange.click(&ClickSpec { record: Record::FromAnswer, ..plain() }).await;
+    exchange.happens(CALLER, "answers").await;
+    exchange.happens(CALLEE, "rings").await;
+    let release = hold_writer(&exchange).await;
+    exchange.happens(CALLEE, "answers").await;
+    exchange.hears(CALLER, &[CALLEE]).await;
+    exchange.happens(CALLER, "leaves").await;
+    let hangs_up = |command: &Command| matches!(command, Command::HangUp { .. });
+    let hung_up = |commands: &[Command]| commands.iter().any(hangs_up).then_some(());
+    exchange.rig.script.wait_for("the callee's BYE", hung_up).await;
+    drop(release);
+    assert_eq!(exchange.ended(&clicked).await.recording, None);
+    let (reader, account) = (exchange.rig.app.store().reader(), Exchange::account());
+    let is_gone = async || {
+        let row = recordings::of_conversation(reader, &account, &clicked.conversation).await;
+        row.expect("a read").is_none().then_some(())
+    };
+    exchange.rig.until("no recording", is_gone).await;
+}
+
 /// Whoever has picked up is heard at once, however long the database takes to note a recording.
 #[tokio::test]
 async fn nobody_waits_for_a_recording_to_be_noted() {
@@ -210,27 +251,13 @@ async fn nobody_waits_for_a_recording_to_be_noted() {
     let clicked = exchange.click(&spec).await;
     exchange.happens(CALLER, "answers").await;
     exchange.happens(CALLEE, "rings").await;
-    let (held, is_held) = oneshot::channel();
-    let (release, released) = oneshot::channel::<()>();
-    let writer = exchange.rig.app.store().writer().clone();
-    let holding = tokio::spawn(async move {
-        let held = writer.write(Lane::Live, move |_| {
-            Box::pin(async move {
-                let _ = held.send(());
-                let _ = released.await;
-                Ok::<_, StoreError>(())
-            })
-        });
-        held.await
-    });
-    is_held.await.expect("the writer is held");
+    let release = hold_writer(&exchange).await;
     exchange.happens(CALLEE, "answers").await;
     exchange.hears(CALLER, &[CALLEE]).await;
     exchange.hears(CALLEE, &[CALLER]).await;
     let records = |command: &Command| matches!(command, Command::Record(_));
     assert!(!exchange.rig.script.commands.lock().iter().any(records), "rows first");
-    release.send(()).expect("the writer waits");
-    holding.await.expect("no panic").expect("written");
+    drop(release);
     let recorded = |commands: &[Command]| commands.iter().any(records).then_some(());
     exchange.rig.script.wait_for("a recording", recorded).await;
     exchange.happens(CALLER, "leaves").await;
