@@ -67,6 +67,7 @@ pub mod leftovers;
 pub mod letters;
 pub mod media_blobs;
 pub mod prerequisites;
+mod primary;
 pub mod recordings;
 pub mod requests;
 pub mod resources;

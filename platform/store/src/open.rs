@@ -1,3 +1,5 @@
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::{path::PathBuf, str::FromStr, time::Duration};
 
 use sea_orm::{DatabaseConnection, SqlxPostgresConnector, SqlxSqliteConnector};
@@ -9,6 +11,8 @@ use sqlx::{
 
 use yunling_domain::Micros;
 
+use crate::backend::in_time;
+use crate::primary::{self, Reconnects};
 use crate::{StoreError, Unavailability, postgres_url, writer::Connector};
 
 /// How the store is opened. The defaults suit one node.
@@ -227,17 +231,6 @@ async fn give_up_transaction(connection: &mut SqliteConnection) -> Result<bool, 
     Ok(!was_open)
 }
 
-/// What a connection to PostgreSQL is for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Use {
-    /// The writer, or the job library. The limit is an operation's, milliseconds.
-    Write { limit_ms: u64 },
-    /// The readers, under the same limit.
-    Read { limit_ms: u64 },
-    /// A migration, which takes as long as it takes.
-    Migrate,
-}
-
 /// Appends the schemas of the job library's extensions to the search path, if they are not on it.
 const FIND_EXTENSIONS: &str = "SELECT set_config('search_path', concat_ws(', ', \
     nullif(current_setting('search_path'), ''), string_agg(DISTINCT quote_ident(n.nspname), ', ')), false) \
@@ -246,34 +239,37 @@ const FIND_EXTENSIONS: &str = "SELECT set_config('search_path', concat_ws(', ', 
 
 /// The server keeps these limits by itself: a process that is stopped in mid-transaction, or whose
 /// machine is gone, must not keep its rows from the others.
-fn limits(purpose: Use) -> String {
-    let timeouts = |limit_ms: u64| {
-        let (lock_ms, idle_ms) = (LOCK_TIMEOUT_MS.min(limit_ms), 2 * limit_ms);
-        format!(
-            "SET statement_timeout = {limit_ms}; SET lock_timeout = {lock_ms}; \
-             SET idle_in_transaction_session_timeout = {idle_ms};"
-        )
-    };
-    match purpose {
-        Use::Write { limit_ms } => timeouts(limit_ms),
-        Use::Read { limit_ms } => timeouts(limit_ms) + " SET default_transaction_read_only = on;",
-        Use::Migrate => String::new(),
-    }
+fn limits(limit_ms: u64) -> String {
+    let (lock_ms, idle_ms) = (LOCK_TIMEOUT_MS.min(limit_ms), 2 * limit_ms);
+    format!(
+        "SET statement_timeout = {limit_ms}; SET lock_timeout = {lock_ms}; \
+         SET idle_in_transaction_session_timeout = {idle_ms};"
+    )
 }
 
-/// A pool that runs `setup` on each new connection. PgBouncer refuses or drops settings that are
-/// sent as startup parameters.
-fn pool_with(setup: String) -> PgPoolOptions {
-    let pool = PgPoolOptions::new()
-        .acquire_timeout(ACQUIRE_FROM_SERVER)
-        .test_before_acquire(false)
-        .before_acquire(|connection, used| Box::pin(check_if_idle(connection, used.idle_for)));
-    if setup.is_empty() {
-        return pool;
-    }
-    pool.after_connect(move |connection, _| Box::pin(set_up(connection, setup.clone())))
+fn pool() -> PgPoolOptions {
+    PgPoolOptions::new().acquire_timeout(ACQUIRE_FROM_SERVER).test_before_acquire(false)
 }
 
+/// A pool that stays on the primary, and runs `setup` on each new connection.
+fn pool_on_primary(setup: String, reconnects: Reconnects) -> PgPoolOptions {
+    pool()
+        .after_connect(move |connection, _| {
+            let setup = setup.clone();
+            Box::pin(async move {
+                primary::refuse_standby(connection).await?;
+                set_up(connection, setup).await
+            })
+        })
+        .before_acquire(move |connection, used| {
+            let is_stale = reconnects.is_stale(used.age);
+            Box::pin(
+                async move { Ok(!is_stale && check_if_idle(connection, used.idle_for).await?) },
+            )
+        })
+}
+
+/// PgBouncer refuses or drops settings that are sent as startup parameters.
 async fn set_up(connection: &mut PgConnection, setup: String) -> Result<(), sqlx::Error> {
     sqlx::Executor::execute(connection, AssertSqlSafe(setup)).await.map(drop)
 }
@@ -285,20 +281,30 @@ fn named(server: &PgConnectOptions) -> PgConnectOptions {
     server.clone().application_name(APPLICATION)
 }
 
-/// A pool on PostgreSQL.
-pub(crate) async fn postgres(
-    server: &PgConnectOptions,
-    connections: u32,
-    purpose: Use,
+async fn connect(
+    pool: PgPoolOptions,
+    server: PgConnectOptions,
 ) -> Result<DatabaseConnection, StoreError> {
-    let options = match purpose {
-        Use::Write { .. } | Use::Read { .. } => named(server),
-        Use::Migrate => server.clone().application_name("yunling migrate"),
-    };
-    let pool: Result<PgPool, sqlx::Error> =
-        pool_with(limits(purpose)).max_connections(connections.max(1)).connect_with(options).await;
-    pool.map(SqlxPostgresConnector::from_sqlx_postgres_pool)
-        .map_err(|error| StoreError::from_sqlx(&error))
+    let pool = pool.connect_with(server).await.map_err(|error| StoreError::from_sqlx(&error))?;
+    Ok(SqlxPostgresConnector::from_sqlx_postgres_pool(pool))
+}
+
+/// One connection without time limits, to inspect or migrate the schema.
+pub(crate) async fn postgres_admin(
+    server: &PgConnectOptions,
+) -> Result<DatabaseConnection, StoreError> {
+    connect(pool().max_connections(1), server.clone().application_name("yunling migrate")).await
+}
+
+/// The read-only pool.
+pub(crate) async fn postgres_readers(
+    server: &PgConnectOptions,
+    options: &OpenOptions,
+    reconnects: &Reconnects,
+) -> Result<DatabaseConnection, StoreError> {
+    let setup = limits(options.operation_limit_ms) + " SET default_transaction_read_only = on;";
+    let pool = pool_on_primary(setup, reconnects.clone()).max_connections(options.readers.max(1));
+    connect(pool, named(server)).await
 }
 
 /// The pool checks a connection when it comes back. A second check would double the time of a read.
@@ -310,8 +316,12 @@ async fn check_if_idle(connection: &mut PgConnection, idle: Duration) -> Result<
 }
 
 /// A pool for the job library, beside the writer.
-pub(crate) fn postgres_jobs(server: &PgConnectOptions, limit_ms: u64) -> PgPool {
-    pool_with(limits(Use::Write { limit_ms }) + FIND_EXTENSIONS)
+pub(crate) fn postgres_jobs(
+    server: &PgConnectOptions,
+    limit_ms: u64,
+    reconnects: &Reconnects,
+) -> PgPool {
+    pool_on_primary(limits(limit_ms) + FIND_EXTENSIONS, reconnects.clone())
         .max_connections(4)
         .connect_lazy_with(named(server))
 }
@@ -345,20 +355,28 @@ pub(crate) async fn postgres_listener(
 const WRITER_PLANS: &str = " SET enable_seqscan = off; SET jit = off;";
 
 /// One connection of a PostgreSQL writer, which finds out by itself when it is lost.
-pub(crate) fn postgres_connector(server: &PgConnectOptions, limit_ms: u64) -> Connector {
-    let options = named(server);
+pub(crate) fn postgres_connector(
+    server: &PgConnectOptions,
+    limit_ms: u64,
+    reconnects: &Reconnects,
+) -> Connector {
+    let (server, reconnects) = (named(server), reconnects.clone());
+    let has_tried = Arc::new(AtomicBool::new(false));
     Connector::new(move || {
-        let options = options.clone();
+        let (server, reconnects) = (server.clone(), reconnects.clone());
+        let is_reconnect = has_tried.swap(true, Ordering::Relaxed);
         Box::pin(async move {
-            let pool = pool_with(limits(Use::Write { limit_ms }) + WRITER_PLANS)
-                .max_connections(1)
-                .idle_timeout(None)
-                .max_lifetime(None)
-                .before_acquire(|_, _| Box::pin(async { Ok(true) }))
-                .connect_with(options)
-                .await;
-            pool.map(SqlxPostgresConnector::from_sqlx_postgres_pool)
-                .map_err(|error| StoreError::from_sqlx(&error))
+            let setup = limits(limit_ms) + WRITER_PLANS;
+            let pool =
+                pool().max_connections(1).idle_timeout(None).max_lifetime(None).after_connect(
+                    move |connection, _| Box::pin(set_up(connection, setup.clone())),
+                );
+            let connection = connect(pool, server).await?;
+            in_time(primary::require_writable(&connection)).await?;
+            if is_reconnect {
+                reconnects.record();
+            }
+            Ok(connection)
         })
     })
 }

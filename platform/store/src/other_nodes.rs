@@ -13,6 +13,7 @@ use sqlx::{
 };
 use tokio::{sync::Notify, time::sleep};
 
+use crate::primary::Reconnects;
 use crate::{JobPool, Store, StoreError, Unavailability, backend::in_time, open};
 
 /// Pokes that come within this time of the last one are told as one: nobody notices so little, and the
@@ -50,6 +51,7 @@ impl Sleeper {
 pub struct OtherNodes {
     /// A pool on that server.
     beside: PgPool,
+    reconnects: Reconnects,
     /// Pokes that were not told yet: of each kind there is at most one.
     dispatcher: Notify,
     deliveries: Notify,
@@ -62,6 +64,7 @@ impl OtherNodes {
             JobPool::Sqlite(_) => None,
             JobPool::Postgres(pool) => Some(Self {
                 beside: pool.clone(),
+                reconnects: store.reconnects().clone(),
                 dispatcher: Notify::new(),
                 deliveries: Notify::new(),
             }),
@@ -106,8 +109,12 @@ impl OtherNodes {
     ) -> StoreError {
         // Whatever was told while nobody listened here.
         Sleeper::ALL.into_iter().for_each(poked);
+        let mut reconnects = self.reconnects.subscribe();
         loop {
             let done = tokio::select! {
+                _ = reconnects.changed() => {
+                    Err(StoreError::unavailable(Unavailability::NoConnection, "the writer has reconnected"))
+                }
                 told = listener.try_recv() => hear(told, poked),
                 () = self.dispatcher.notified() => {
                     self.tell(&mut listener, Sleeper::Dispatcher).await

@@ -15,7 +15,7 @@ pub const TABLES: &[&str] = &[
     "agent_period", "api_request", "attempt", "audit", "batch", "batch_number", "batch_result",
     "call", "call_count", "call_tally", "campaign", "campaign_call", "campaign_line",
     "campaign_number", "campaign_rejected", "cdr_export", "cdr_export_schedule", "click",
-    "cluster_state",
+    "cluster_state", "commit_receipt",
     "conversation", "credential", "delivery", "delivery_attempt", "do_not_call", "endpoint",
     "flow_version", "id_mark", "idempotency", "invitation", "job_failure", "job_figure", "job_run",
     "letter", "media_blob", "meta", "node_lease", "queue_call", "queue_visit", "recording",

@@ -12,10 +12,11 @@ use yunling_domain::Micros;
 
 use crate::{
     Copies, Lane, Migrate, OpenOptions, SchemaState, StoreError, Writer, backup, migration,
-    open::{self, Place, SqlitePlace, Use},
+    open::{self, Place, SqlitePlace},
     prerequisites::{self, Unmet},
+    primary::{self, Reconnects},
     statistics,
-    writer::{Queue, Tasks},
+    writer::{self, Queue, Tasks},
 };
 
 /// The open database. Cheap to clone.
@@ -30,6 +31,7 @@ struct Inner {
     express: Writer,
     tasks: Mutex<Vec<Tasks>>,
     jobs: JobPool,
+    reconnects: Reconnects,
     /// The database's file, on SQLite.
     file: Option<PathBuf>,
 }
@@ -55,6 +57,7 @@ impl Store {
         let queue = Arc::new(Queue::new(options.live_queue, options.bulk_queue));
         let limit_ms = options.operation_limit_ms;
         let place = Place::of_url(url, &options)?;
+        let reconnects = Reconnects::default();
         let (reader, connectors, jobs, file) = match &place {
             Place::Sqlite(place) => {
                 let first = place.first_writer().await?;
@@ -66,15 +69,16 @@ impl Store {
                 (reader, vec![place.connector()], jobs, Some(place.file.clone()))
             }
             Place::Postgres(server) => {
-                let first = open::postgres(server, 1, Use::Migrate).await?;
+                let first = open::postgres_admin(server).await?;
+                primary::require_writable(&first).await?;
                 bring_up_to_date(&first, None, &options).await?;
+                writer::purge_receipts(&first).await?;
                 first.close().await?;
-                let reader =
-                    open::postgres(server, options.readers, Use::Read { limit_ms }).await?;
+                let reader = open::postgres_readers(server, &options, &reconnects).await?;
                 let connectors = (0..options.writers.max(1))
-                    .map(|_| open::postgres_connector(server, limit_ms))
+                    .map(|_| open::postgres_connector(server, limit_ms, &reconnects))
                     .collect();
-                let jobs = JobPool::Postgres(open::postgres_jobs(server, limit_ms));
+                let jobs = JobPool::Postgres(open::postgres_jobs(server, limit_ms, &reconnects));
                 (reader, connectors, jobs, None)
             }
         };
@@ -88,7 +92,7 @@ impl Store {
             Place::Sqlite(_) => Arc::clone(&queue),
             Place::Postgres(server) => {
                 let own = Arc::new(Queue::new(options.live_queue, options.bulk_queue));
-                let connector = open::postgres_connector(server, limit_ms);
+                let connector = open::postgres_connector(server, limit_ms, &reconnects);
                 tasks.push(Tasks::start(&own, vec![connector], step_limit));
                 own
             }
@@ -100,6 +104,7 @@ impl Store {
                 express: Writer::new(express, limit_ms),
                 tasks: Mutex::new(tasks),
                 jobs,
+                reconnects,
                 file,
             }),
         };
@@ -118,7 +123,7 @@ impl Store {
         match Place::of_url(url, &OpenOptions::default())? {
             Place::Sqlite(place) if !place.file.exists() => Ok(SchemaState::absent()),
             Place::Sqlite(place) => look(place.writer().await?).await,
-            Place::Postgres(server) => look(open::postgres(&server, 1, Use::Migrate).await?).await,
+            Place::Postgres(server) => look(open::postgres_admin(&server).await?).await,
         }
     }
 
@@ -130,7 +135,7 @@ impl Store {
         let Place::Postgres(server) = Place::of_url(url, &OpenOptions::default())? else {
             return Ok(Unmet::default());
         };
-        let connection = open::postgres(&server, 1, Use::Migrate).await?;
+        let connection = open::postgres_admin(&server).await?;
         let unmet = prerequisites::check(&connection).await;
         connection.close().await?;
         unmet
@@ -145,7 +150,7 @@ impl Store {
         let options = OpenOptions { copies, ..OpenOptions::default() };
         let (connection, place) = match Place::of_url(url, &options)? {
             Place::Sqlite(place) => (place.first_writer().await?, Some(place)),
-            Place::Postgres(server) => (open::postgres(&server, 1, Use::Migrate).await?, None),
+            Place::Postgres(server) => (open::postgres_admin(&server).await?, None),
         };
         let before = bring_up_to_date(&connection, place.as_deref(), &options).await;
         connection.close().await?;
@@ -235,6 +240,10 @@ impl Store {
                 .await?;
         }
         Ok(())
+    }
+
+    pub(crate) fn reconnects(&self) -> &Reconnects {
+        &self.inner.reconnects
     }
 
     /// For the job library.

@@ -4,6 +4,8 @@
 
 #![expect(clippy::unwrap_used, reason = "a failed look-up is a failed test")]
 
+mod failover;
+
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 

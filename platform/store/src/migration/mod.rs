@@ -34,6 +34,7 @@ mod m20261225_000028_contact_centre;
 mod m20261225_000029_user_identities;
 mod m20261225_000030_usage_and_search;
 mod m20261225_000032_cluster_state;
+mod m20261226_000033_receipts_and_pauses;
 mod table;
 
 /// An arbitrary number that every Yunling process locks while it migrates on PostgreSQL.
@@ -73,6 +74,7 @@ impl MigratorTrait for Migrator {
             Box::new(m20261225_000029_user_identities::Migration),
             Box::new(m20261225_000030_usage_and_search::Migration),
             Box::new(m20261225_000032_cluster_state::Migration),
+            Box::new(m20261226_000033_receipts_and_pauses::Migration),
         ]
     }
 }

@@ -31,7 +31,7 @@ pub(super) enum Connection {
     Sound,
     /// Its state is not known: it must be thrown away.
     Doubtful,
-    /// No transaction could be begun.
+    /// No transaction could be begun, or the database has become read-only.
     Refused(StoreError),
     /// It was lost during the commit.
     Unsettled(Unsettled),
@@ -61,6 +61,8 @@ pub(super) struct Batches<'q> {
     step_limit: Option<Duration>,
     /// Transactions that went by while a bulk operation waited.
     bulk_waited: u32,
+    /// The receipt of the last commit, which the next one deletes.
+    receipt: Option<Receipt>,
 }
 
 /// An operation that waits for the commit, with its place in the queue.
@@ -92,7 +94,7 @@ enum Step {
 
 impl<'q> Batches<'q> {
     pub(super) fn new(queue: &'q Queue, step_limit: Option<Duration>) -> Self {
-        Self { queue, step_limit, bulk_waited: 0 }
+        Self { queue, step_limit, bulk_waited: 0, receipt: None }
     }
 
     /// One transaction: carries out what is queued, up to the bounds above, commits and answers.
@@ -109,7 +111,7 @@ impl<'q> Batches<'q> {
         let closes_at = began + round_trip + window;
         let mut first = self.queue.pop_urgent(|_| true).or_else(|| self.bulk_turn(true));
         if let Some(job) = first.take_if(|_| self.queue.is_empty()) {
-            return carry_out_alone(self.queue, tx, job, limit).await;
+            return self.carry_out_alone(tx, job).await;
         }
         let (mut taken, mut is_awaited) = (0, false);
         let mut kept = Vec::new();
@@ -130,7 +132,57 @@ impl<'q> Batches<'q> {
                 Step::TransactionLost(error) => return lost(kept, &error),
             }
         }
-        commit(tx, kept, limit).await
+        self.commit(tx, kept).await
+    }
+
+    /// An operation that is alone in its transaction needs no savepoint.
+    async fn carry_out_alone(&mut self, tx: DatabaseTransaction, job: Job) -> Connection {
+        let Job { operation, turn } = job;
+        let done = run(operation, &turn, &tx).await;
+        let Some(failure) = done.failure.clone() else {
+            return self.commit(tx, vec![Kept { done, turn }]).await;
+        };
+        let undone = within(self.step_limit, tx.rollback()).await;
+        fail(self.queue, done, turn);
+        if undone.is_ok() && !is_read_only(&failure) {
+            Connection::Sound
+        } else {
+            lost(Vec::new(), &failure)
+        }
+    }
+
+    async fn commit(&mut self, tx: DatabaseTransaction, kept: Vec<Kept>) -> Connection {
+        let limit = self.step_limit;
+        if kept.is_empty() {
+            // Everybody was refused and told so.
+            let ended = within(limit, tx.rollback()).await;
+            return if ended.is_ok() { Connection::Sound } else { Connection::Doubtful };
+        }
+        let began = Instant::now();
+        let receipt = match within(limit, Receipt::write(&tx, self.receipt.as_ref())).await {
+            Ok(receipt) => receipt,
+            Err(error) => return lost(kept, &error),
+        };
+        let committed = within(limit, tx.commit()).await;
+        let took = began.elapsed();
+        metrics::histogram!("yunling_store_commit_seconds").record(took);
+        metrics::histogram!("yunling_store_commit_duration_seconds").record(took);
+        let writes: usize = kept.iter().map(|operation| operation.turn.writes()).sum();
+        metrics::histogram!("yunling_store_commit_size").record(writes as f64);
+        metrics::histogram!("yunling_store_commit_operations").record(writes as f64);
+        match (committed, receipt) {
+            (Ok(()), receipt) => {
+                self.receipt = receipt;
+                for operation in kept {
+                    operation.done.answer(Ok(()));
+                }
+                Connection::Sound
+            }
+            (Err(error), Some(receipt)) if leaves_open(&error) => {
+                Connection::Unsettled(Unsettled { kept, receipt, error })
+            }
+            (Err(error), _) => lost(kept, &error),
+        }
     }
 
     /// The next operation that this transaction takes, but for a bulk turn. The groups of one tick
@@ -174,22 +226,6 @@ async fn run(operation: Box<dyn Operation>, turn: &Turn, tx: &DatabaseTransactio
     done
 }
 
-/// With nobody else in line an operation needs no savepoint: the transaction is its own.
-async fn carry_out_alone(
-    queue: &Queue,
-    tx: DatabaseTransaction,
-    Job { operation, turn }: Job,
-    limit: Option<Duration>,
-) -> Connection {
-    let done = run(operation, &turn, &tx).await;
-    if done.failure.is_none() {
-        return commit(tx, vec![Kept { done, turn }], limit).await;
-    }
-    let undone = within(limit, tx.rollback()).await;
-    fail(queue, done, turn);
-    if undone.is_ok() { Connection::Sound } else { Connection::Doubtful }
-}
-
 /// Answers an operation that failed. A group's writes are queued again, each alone.
 fn fail(queue: &Queue, mut done: Done, turn: Turn) {
     queue.put_back(turn, std::mem::take(&mut done.retries));
@@ -227,49 +263,22 @@ async fn carry_out(
     let undone = within(limit, undo).await;
     fail(queue, done, turn);
     match undone {
-        Ok(_) => {
+        Ok(_) if !is_read_only(&failure) => {
             *savepoint = Savepoint::Fresh;
             Step::Undone
         }
-        Err(_) => Step::TransactionLost(failure),
-    }
-}
-
-async fn commit(tx: DatabaseTransaction, kept: Vec<Kept>, limit: Option<Duration>) -> Connection {
-    if kept.is_empty() {
-        // Everybody was refused and told so.
-        let ended = within(limit, tx.rollback()).await;
-        return if ended.is_ok() { Connection::Sound } else { Connection::Doubtful };
-    }
-    let began = Instant::now();
-    let receipt = match within(limit, Receipt::of(&tx)).await {
-        Ok(receipt) => receipt,
-        Err(error) => return lost(kept, &error),
-    };
-    let committed = within(limit, tx.commit()).await;
-    let took = began.elapsed();
-    metrics::histogram!("yunling_store_commit_seconds").record(took);
-    metrics::histogram!("yunling_store_commit_duration_seconds").record(took);
-    let writes: usize = kept.iter().map(|operation| operation.turn.writes()).sum();
-    metrics::histogram!("yunling_store_commit_size").record(writes as f64);
-    metrics::histogram!("yunling_store_commit_operations").record(writes as f64);
-    match (committed, receipt) {
-        (Ok(()), _) => {
-            for operation in kept {
-                operation.done.answer(Ok(()));
-            }
-            Connection::Sound
-        }
-        (Err(error), Some(receipt)) if leaves_open(&error) => {
-            Connection::Unsettled(Unsettled { kept, receipt, error })
-        }
-        (Err(error), _) => lost(kept, &error),
+        _ => Step::TransactionLost(failure),
     }
 }
 
 /// Whether a server may have committed all the same: its answer did not come.
 fn leaves_open(error: &StoreError) -> bool {
     matches!(error, StoreError::Unavailable { reason: Unavailability::NoConnection, .. })
+}
+
+/// Such a session stays useless, while the database's address may already lead to a new primary.
+fn is_read_only(error: &StoreError) -> bool {
+    matches!(error, StoreError::Unavailable { reason: Unavailability::ReadOnly, .. })
 }
 
 /// A server that stands still must not hold up whoever waits.
@@ -292,5 +301,5 @@ fn lost(kept: Vec<Kept>, error: &StoreError) -> Connection {
     for operation in kept {
         operation.done.answer(Err(error.clone()));
     }
-    Connection::Doubtful
+    if is_read_only(error) { Connection::Refused(error.clone()) } else { Connection::Doubtful }
 }

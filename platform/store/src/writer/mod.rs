@@ -21,6 +21,7 @@ pub(crate) use connector::Connector;
 pub use merge::{Merge, Urgency};
 use operation::Typed;
 pub(crate) use queue::Queue;
+pub(crate) use receipt::purge as purge_receipts;
 pub(crate) use task::Tasks;
 
 use crate::StoreError;

@@ -1,59 +1,67 @@
-//! What became of a commit whose answer never came: PostgreSQL is asked by the transaction's number.
-use sea_orm::{
-    ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbBackend, DbErr, Statement,
-};
+//! Proves a PostgreSQL commit whose response was lost, by a row that the transaction wrote.
+//!
+//! A transaction ID is no proof: a promoted standby issues the IDs that it never received again.
+
+use sea_orm::{ConnectionTrait, DatabaseConnection, DatabaseTransaction, DbBackend};
 
 use crate::StoreError;
+use crate::backend::{self, values};
 
-/// The number by which a server remembers a transaction. It outlives the connection, and a restart
-/// of the server.
+/// The server's time in microseconds.
+const NOW: &str = "(extract(epoch FROM now()) * 1000000)::bigint";
+/// Receipts are needed for a minute. Older ones were left by failures and stopped processes.
+const RETENTION_US: i64 = 3_600_000_000;
+
+/// The random key of a transaction's row in `commit_receipt`.
 #[derive(Debug, Clone)]
 pub(super) struct Receipt(String);
 
-/// What the server says of a transaction.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Fate {
-    /// All of it is kept.
-    Committed,
-    /// Nothing of it is.
-    Undone,
-    /// The connection's other end has not noticed its loss yet.
-    Open,
-    /// It is too long ago.
-    Forgotten,
-}
-
 impl Receipt {
-    /// Of a transaction that is about to be committed; none on SQLite, where a commit has answered
-    /// or has not happened. Fails where the transaction is broken already, which a COMMIT would
-    /// not tell.
-    pub(super) async fn of(tx: &DatabaseTransaction) -> Result<Option<Self>, DbErr> {
+    /// Writes the receipt of a transaction that is about to commit, and deletes the writer's
+    /// previous one. Returns `None` on SQLite, where a commit always gets its response.
+    ///
+    /// Fails if the transaction is already aborted, which COMMIT would not report.
+    pub(super) async fn write(
+        tx: &DatabaseTransaction,
+        previous: Option<&Self>,
+    ) -> Result<Option<Self>, StoreError> {
         if tx.get_database_backend() != DbBackend::Postgres {
             return Ok(None);
         }
-        let sql = "SELECT pg_current_xact_id()::text";
-        let row = tx.query_one_raw(Statement::from_string(DbBackend::Postgres, sql)).await?;
-        let row = row.ok_or_else(|| DbErr::RecordNotFound("a transaction's number".to_owned()))?;
-        Ok(Some(Self(row.try_get_by_index(0)?)))
+        // A new key each time: a row that is only updated gets slow beside a long backup.
+        let sql = format!(
+            "WITH previous AS (DELETE FROM commit_receipt WHERE token = ?) \
+             INSERT INTO commit_receipt (token, committed, written_at) \
+             VALUES (gen_random_uuid()::text, 1, {NOW}) RETURNING token"
+        );
+        let previous = previous.map_or("", |receipt| &receipt.0);
+        let token = backend::query(tx, &sql, values![previous]).await?.pop();
+        token.map(|token| Some(Self(token))).ok_or(StoreError::NotFound("receipt"))
     }
 
-    /// Asks for it on another connection (PostgreSQL's manual, transaction ID functions).
-    pub(super) async fn fate(&self, connection: &DatabaseConnection) -> Result<Fate, StoreError> {
-        let statement = Statement::from_sql_and_values(
-            DbBackend::Postgres,
-            "SELECT pg_xact_status($1::xid8)",
-            [self.0.clone().into()],
+    /// Whether the transaction was committed.
+    ///
+    /// The check is a write to the same key. It therefore waits for a transaction that is still
+    /// open, and returns only once a synchronous standby has the commit that it found.
+    pub(super) async fn is_committed(
+        &self,
+        connection: &DatabaseConnection,
+    ) -> Result<bool, StoreError> {
+        let sql = format!(
+            "INSERT INTO commit_receipt (token, committed, written_at) VALUES (?, 0, {NOW}) \
+             ON CONFLICT (token) DO UPDATE SET written_at = excluded.written_at \
+             RETURNING committed = 1"
         );
-        let row = connection.query_one_raw(statement).await?;
-        let status: Option<String> = match row {
-            Some(row) => row.try_get_by_index(0)?,
-            None => None,
-        };
-        Ok(match status.as_deref() {
-            Some("committed") => Fate::Committed,
-            Some("aborted") => Fate::Undone,
-            Some(_) => Fate::Open,
-            None => Fate::Forgotten,
-        })
+        let found: Vec<bool> = backend::query(connection, &sql, values![self.0.as_str()]).await?;
+        Ok(found == [true])
     }
+}
+
+/// Deletes the receipts that no writer needs any more. Only for PostgreSQL.
+pub(crate) async fn purge(connection: &DatabaseConnection) -> Result<(), StoreError> {
+    let sql = format!(
+        "DELETE FROM commit_receipt WHERE token IN (SELECT token FROM commit_receipt \
+         WHERE written_at < {NOW} - {RETENTION_US} FOR UPDATE SKIP LOCKED)"
+    );
+    backend::execute(connection, &sql, Vec::new()).await.map(drop)
 }

@@ -10,7 +10,7 @@ use super::{
     Connector,
     batch::{Batches, Connection, Unsettled},
     queue::Queue,
-    receipt::{Fate, Receipt},
+    receipt::Receipt,
 };
 use crate::{StoreError, Unavailability};
 
@@ -20,6 +20,8 @@ const PAUSE: Duration = Duration::from_millis(50);
 const LONGEST_PAUSE: Duration = Duration::from_millis(800);
 /// How long a server is asked what became of a commit. Whoever waits for it waits so long at most.
 const SETTLE_LIMIT: Duration = Duration::from_secs(60);
+/// How long one check of a commit may take.
+const CHECK_LIMIT: Duration = Duration::from_secs(3);
 /// How long a connection may take to be closed in order.
 const CLOSE_LIMIT: Duration = Duration::from_secs(2);
 
@@ -128,11 +130,9 @@ async fn settle(queue: &Queue, connector: &Connector, unsettled: Unsettled) {
     tracing::warn!(error = %seen, "a commit got no response; checking its outcome");
     let (give_up_at, mut pause) = (Instant::now() + SETTLE_LIMIT, PAUSE);
     while Instant::now() < give_up_at {
-        match fate(connector, &receipt).await {
-            Ok(Fate::Committed) => return unsettled.settle(&Ok(())),
-            Ok(Fate::Undone) => return unsettled.settle(&Err(seen)),
-            Ok(Fate::Forgotten) => break,
-            Ok(Fate::Open) => {}
+        match is_committed(connector, &receipt).await {
+            Ok(true) => return unsettled.settle(&Ok(())),
+            Ok(false) => return unsettled.settle(&Err(seen)),
             Err(error) => refuse_all(queue, &error),
         }
         rest(&mut pause).await;
@@ -143,9 +143,9 @@ async fn settle(queue: &Queue, connector: &Connector, unsettled: Unsettled) {
     unsettled.settle(&Err(error));
 }
 
-async fn fate(connector: &Connector, receipt: &Receipt) -> Result<Fate, StoreError> {
+async fn is_committed(connector: &Connector, receipt: &Receipt) -> Result<bool, StoreError> {
     let connection = connector.connect().await?;
-    let asked = timeout(CLOSE_LIMIT, receipt.fate(&connection)).await;
+    let asked = timeout(CHECK_LIMIT, receipt.is_committed(&connection)).await;
     discard(connection).await;
     asked.unwrap_or_else(|_| {
         Err(StoreError::unavailable(Unavailability::NoConnection, "no answer from the server"))

@@ -37,6 +37,7 @@ pub(crate) mod postgres;
 pub(crate) mod process;
 pub(crate) mod records;
 pub(crate) mod refused_start;
+pub(crate) mod relay;
 pub(crate) mod results;
 pub(crate) mod round_trips;
 pub(crate) mod sipp;

@@ -150,6 +150,13 @@ impl Node {
         self.client.get(url).send().await.unwrap().text().await.unwrap()
     }
 
+    /// The value of one series; 0 if it is absent.
+    pub(crate) async fn metric(&self, series: &str) -> f64 {
+        let metrics = self.metrics().await;
+        let value = |line: &str| line.strip_prefix(series)?.strip_prefix(' ')?.parse().ok();
+        metrics.lines().find_map(value).unwrap_or(0.0)
+    }
+
     /// Whether it has ended, and how.
     pub(crate) fn exited(&mut self) -> Option<ExitStatus> {
         self.process.exited()

@@ -34,17 +34,48 @@ pub(crate) struct Server {
 impl Server {
     /// Makes one and waits until it answers.
     pub(crate) async fn start() -> Self {
+        let mut init = as_owner("initdb");
+        init.args(["-U", USER, "-A", "trust", "-E", "UTF8"]);
+        Self::create(init).await
+    }
+
+    /// Starts a synchronous standby, which reaches this server at `port`.
+    pub(crate) async fn add_standby(&self, port: u16) -> Self {
+        let mut copy = as_owner("pg_basebackup");
+        copy.args(["-U", USER, "-h", "127.0.0.1", "-p", &port.to_string(), "-R", "-c", "fast"]);
+        let standby = Self::create(copy).await;
+        self.run("ALTER SYSTEM SET synchronous_standby_names = '*'");
+        self.run("SELECT pg_reload_conf()");
+        self.wait_until("EXISTS (SELECT FROM pg_stat_replication WHERE sync_state = 'sync')").await;
+        standby
+    }
+
+    /// Starts a server on the data folder that `fill` creates.
+    async fn create(mut fill: Command) -> Self {
         let folder = tempfile::tempdir().unwrap();
         if is_root() {
             must(Command::new("chown").arg(USER).arg(folder.path()));
         }
-        let mut init = as_owner("initdb");
-        init.arg("-D").arg(folder.path().join("data"));
-        must(init.args(["-U", USER, "-A", "trust", "-E", "UTF8", "--no-sync"]));
+        must(fill.arg("--no-sync").arg("-D").arg(folder.path().join("data")));
         let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
         let mut server = Self { folder, port, process: None };
         server.start_again().await;
         server
+    }
+
+    pub(crate) fn port(&self) -> u16 {
+        self.port
+    }
+
+    /// Runs a statement that must succeed.
+    pub(crate) fn run(&self, sql: &str) {
+        must(&mut self.sql(sql));
+    }
+
+    /// Waits until the server answers and an SQL condition holds.
+    pub(crate) async fn wait_until(&self, condition: &str) {
+        let sql = format!("DO $$ BEGIN ASSERT {condition}; END $$");
+        super::until(condition, || self.sql(&sql).status().unwrap().success()).await;
     }
 
     /// Starts what was stopped, and waits until it answers.
@@ -64,11 +95,7 @@ impl Server {
             .spawn()
             .expect("there is a PostgreSQL server");
         self.process = Some(process);
-        let patience = Instant::now() + PATIENCE;
-        while !self.sql("SELECT 1").status().unwrap().success() {
-            assert!(Instant::now() < patience, "the server does not start");
-            tokio::time::sleep(LOOK).await;
-        }
+        self.wait_until("true").await;
     }
 
     /// Stops it and waits for its end.
@@ -107,7 +134,7 @@ impl Server {
     pub(crate) fn disconnect_everybody(&self) {
         let sql = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity \
                    WHERE pid <> pg_backend_pid() AND datname IS NOT NULL";
-        must(&mut self.sql(sql));
+        self.run(sql);
     }
 
     /// The address of a fresh database.

@@ -7,7 +7,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
 
 /// Only the writer's connection sends this.
-const WRITER: &[u8] = b"pg_current_xact_id";
+const WRITER: &[u8] = b"commit_receipt (token";
 
 #[derive(Default)]
 pub(crate) struct RoundTrips {
