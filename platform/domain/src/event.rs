@@ -236,6 +236,13 @@ pub enum EventBody {
         /// Whether the server only listens.
         listen_only: bool,
     },
+    /// The first invalid message of a stream's server. It and later ones are ignored.
+    StreamMessageSkipped {
+        /// The stream's ID.
+        stream: String,
+        /// The field and the cause.
+        why: String,
+    },
     /// A media stream ended, or could not be connected.
     StreamEnded {
         /// The stream's ID.
@@ -306,6 +313,7 @@ impl EventBody {
             | Self::MenuKey { .. }
             | Self::AskFailed { .. }
             | Self::StreamStarted { .. }
+            | Self::StreamMessageSkipped { .. }
             | Self::StreamEnded { .. }
             | Self::QueueEntered { .. }
             | Self::Routed(_)
@@ -349,6 +357,7 @@ impl EventBody {
             Self::MenuKey { .. } => "menu_key",
             Self::AskFailed { .. } => "ask_failed",
             Self::StreamStarted { .. } => "stream_started",
+            Self::StreamMessageSkipped { .. } => "stream_message_skipped",
             Self::StreamEnded { .. } => "stream_ended",
             Self::QueueEntered { .. } => "queue_entered",
             Self::Routed(_) => "routed",

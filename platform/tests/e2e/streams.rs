@@ -97,7 +97,7 @@ async fn every_failure_takes_otherwise_and_names_its_cause() {
     let faults = [
         (vec![None], "the connection broke"),
         (vec![Some(Message::Close(Some(error)))], "code 1011"),
-        (vec![Some(Message::text("<html>"))], "expected a JSON object"),
+        (vec![Some(Message::text(r#"{"event":"handover","handover":{"to":1}}"#))], "handover.to"),
         (vec![Some(Message::text(" ".repeat(2 << 20)))], "longer than 1048576 bytes"),
         (vec![Some(Message::text(audio.to_string())); 2], "more than 120 s"),
     ];
@@ -127,6 +127,27 @@ async fn every_failure_takes_otherwise_and_names_its_cause() {
     for (event, cause) in ended.iter().zip(causes.chain(faults.iter().map(|fault| fault.1))) {
         assert!(text(event, "failure").contains(cause), "{event} lacks {cause:?}");
     }
+}
+
+#[tokio::test]
+async fn invalid_messages_are_skipped_and_the_first_is_in_the_timeline() {
+    let bot = Bot::start().await;
+    let steps = json!({ "start": stream(&bot.url(), json!({})) });
+    let TalkWorld { world, .. } = &centre::start(account(steps)).await;
+    let (caller, talk) = call_in(world, 0).await;
+    let session = bot.session(0).await;
+    session.wait_for("start", 0).await;
+    session.send_raw(Some(Message::text("ping")));
+    session.send_raw(Some(Message::binary(vec![0xff; 160])));
+    session.send(json!({ "event": "media", "media": { "payload": null } }));
+    session.send(json!({ "event": "mark", "mark": { "name": 1 } }));
+    session.say(1, "said");
+    session.send(json!({ "event": "handover" }));
+    caller.wait_for("ended").await;
+    assert_eq!(caller.tones(), [BOT_HZ, PROMPT.hz]);
+    talk.record().await;
+    let skipped = talk.timeline("stream_message_skipped").await;
+    assert_has(&skipped.into(), json!([{ "why": "expected a JSON object in UTF-8" }]));
 }
 
 #[tokio::test]

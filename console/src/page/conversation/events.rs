@@ -43,7 +43,7 @@ fn look(kind: &str) -> (&'static str, &'static str) {
         "queue_entered" | "queue_left" => ("", "queue"),
         "routed" => ("busy", "agent"),
         "agent_action" => ("", "agent"),
-        "ask_failed" | "routing_stopped" => ("bad", "warn"),
+        "ask_failed" | "routing_stopped" | "stream_message_skipped" => ("bad", "warn"),
         "stream_started" | "stream_ended" => ("", "live"),
         "queued" => ("", "clock"),
         "received" | "dialling" | "trying" | "third_party_added" => ("", "phone"),

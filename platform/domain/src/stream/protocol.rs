@@ -113,6 +113,8 @@ pub enum Received {
     Handover(Reply),
     /// Frameworks send events of their own, which are ignored.
     Other,
+    /// A malformed message, which is skipped. Names the field and the cause.
+    Invalid(String),
 }
 
 #[derive(Deserialize)]
@@ -131,26 +133,24 @@ impl Received {
     /// Reads a message.
     ///
     /// # Errors
-    /// Names the field and the cause.
+    /// The stream cannot go on: a mark is too long, or a handover is invalid. A server that has
+    /// handed over sends no more audio, so skipping that message would leave the caller in silence.
     pub fn parse(text: &[u8]) -> Result<Self, String> {
-        let Envelope { event, media, mark, handover } =
-            serde_json::from_slice(text).map_err(|_| "expected a JSON object in UTF-8")?;
+        let invalid = |why: &str| Self::Invalid(why.to_owned());
+        let Ok(Envelope { event, media, mark, handover }) = serde_json::from_slice(text) else {
+            return Ok(invalid("expected a JSON object in UTF-8"));
+        };
+        let bad_name = || format!("mark.name: expected text of at most {MAX_MARK_BYTES} bytes");
         Ok(match event.as_str() {
-            Some("media") => Self::Media(
-                media["payload"]
-                    .as_str()
-                    .and_then(|payload| STANDARD.decode(payload).ok())
-                    .ok_or("media.payload: expected base64 text")?,
-            ),
-            Some("mark") => Self::Mark(
-                mark["name"]
-                    .as_str()
-                    .filter(|name| name.len() <= MAX_MARK_BYTES)
-                    .ok_or_else(|| {
-                        format!("mark.name: expected text of at most {MAX_MARK_BYTES} bytes")
-                    })?
-                    .to_owned(),
-            ),
+            Some("media") => media["payload"]
+                .as_str()
+                .and_then(|payload| STANDARD.decode(payload).ok())
+                .map_or_else(|| invalid("media.payload: expected base64 text"), Self::Media),
+            Some("mark") => match mark["name"].as_str() {
+                Some(name) if name.len() > MAX_MARK_BYTES => return Err(bad_name()),
+                Some(name) => Self::Mark(name.to_owned()),
+                None => Self::Invalid(bad_name()),
+            },
             Some("clear") => Self::Clear,
             Some("handover") => Self::Handover(match &handover {
                 Value::Null => Reply::default(),

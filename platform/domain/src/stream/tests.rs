@@ -81,7 +81,9 @@ fn bad_messages_name_the_field_and_unknown_ones_are_ignored() {
         ),
     ];
     for (message, why) in cases {
-        assert_eq!(parse(&message).unwrap_err(), why);
+        let is_fatal = message["event"] == "handover";
+        let expected = if is_fatal { Err(why.into()) } else { Ok(Received::Invalid(why.into())) };
+        assert_eq!(parse(&message), expected);
     }
     for message in [json!({ "event": "ping" }), json!({ "label": "rtvi-ai", "type": "bot-ready" })]
     {
@@ -149,7 +151,7 @@ fn fuzzing_any_message_is_read_or_refused() {
         }
         Ok(Received::Handover(reply)) => Ok(2 + reply.keep.len()),
         Ok(Received::Clear | Received::Other) => Ok(usize::MAX),
-        Err(why) => {
+        Ok(Received::Invalid(why)) | Err(why) => {
             assert!((1..1_024).contains(&why.len()), "{why}");
             Err(why.len())
         }

@@ -59,6 +59,10 @@ pub fn title(body: &EventBody) -> Words {
         EventBody::StreamStarted { listen_only: false, .. } => {
             Words::new("媒体流已连接（双向）", "media stream connected (two-way)")
         }
+        EventBody::StreamMessageSkipped { why, .. } => Words::new(
+            format!("已忽略媒体流的无效消息：{}", Words::of_message(why).zh),
+            format!("skipped an invalid stream message: {why}"),
+        ),
         EventBody::StreamEnded { failure: None, .. } => {
             Words::new("媒体流已结束", "media stream ended")
         }
@@ -186,6 +190,7 @@ pub const fn sign(body: &EventBody) -> char {
         EventBody::GateDecided { allowed: false, .. }
         | EventBody::TrunkFailed { .. }
         | EventBody::VoiceMissing { .. }
+        | EventBody::StreamMessageSkipped { .. }
         | EventBody::MediaLost { .. }
         | EventBody::NoMedia
         | EventBody::NotRecorded { .. } => '✗',

@@ -56,6 +56,8 @@ struct Session {
     ending: Option<Reply>,
     /// False once the server has closed.
     is_open: bool,
+    /// Only the first invalid message is reported.
+    has_skipped: bool,
 }
 
 impl Connection {
@@ -72,7 +74,14 @@ impl Connection {
         };
         let listen_only = start.listen_only;
         let (encoder, opening) = Encoder::open(start);
-        let mut session = Session { socket, encoder, listen_only, ending: None, is_open: true };
+        let mut session = Session {
+            socket,
+            encoder,
+            listen_only,
+            ending: None,
+            is_open: true,
+            has_skipped: false,
+        };
         let result = self.exchange(&mut session, &id, opening).await;
         self.pipe.playback.lock().clear();
         let code = if result.is_ok() { CloseCode::Normal } else { CloseCode::Error };
@@ -133,7 +142,11 @@ impl Connection {
                 }
                 message = session.socket.next(), if session.is_open => {
                     heard_at = Instant::now();
-                    session.take(message, &self.pipe)?;
+                    if let Some(why) = session.take(message, &self.pipe)?
+                        && !std::mem::replace(&mut session.has_skipped, true)
+                    {
+                        self.live.report(StreamMail::Skipped(id.to_owned(), why)).await;
+                    }
                 }
                 order = self.orders.recv() => match order {
                     None => return Ok(Reply::default()),
@@ -184,38 +197,47 @@ impl Session {
         }
     }
 
-    fn take(&mut self, message: Option<Result<Message, Error>>, pipe: &Pipe) -> Result<(), String> {
-        let text = match message {
-            Some(Ok(Message::Text(text))) => text,
+    /// Handles a message of the server. Returns the cause if it is invalid and was skipped.
+    fn take(
+        &mut self,
+        message: Option<Result<Message, Error>>,
+        pipe: &Pipe,
+    ) -> Result<Option<String>, String> {
+        match message {
+            Some(Ok(Message::Text(text))) if !self.listen_only => {
+                return self.take_text(text.as_bytes(), pipe);
+            }
+            Some(Ok(Message::Binary(_))) if !self.listen_only => {
+                return Ok(Some("expected text messages, found a binary one".to_owned()));
+            }
             Some(Ok(Message::Close(Some(frame)))) if frame.code != CloseCode::Normal => {
-                return self.fail(format!("the server closed the stream with code {}", frame.code));
+                self.fail(format!("the server closed the stream with code {}", frame.code))?;
             }
             Some(Ok(Message::Close(_))) => {
                 self.is_open = false;
-                return self.end_after_audio(Reply::default(), pipe);
+                self.end_after_audio(Reply::default(), pipe)?;
             }
-            Some(Ok(Message::Binary(_))) if !self.listen_only => {
-                return self.fail("expected text messages, found a binary one".to_owned());
-            }
-            Some(Ok(_)) => return Ok(()),
+            Some(Ok(_)) => {}
             Some(Err(Error::Capacity(_))) => {
-                return self.fail(format!("a message is longer than {MAX_MESSAGE_BYTES} bytes"));
+                self.fail(format!("a message is longer than {MAX_MESSAGE_BYTES} bytes"))?;
             }
-            None | Some(Err(_)) => return self.fail(broken()),
-        };
-        if self.listen_only {
-            return Ok(());
+            None | Some(Err(_)) => self.fail(broken())?,
         }
-        match Received::parse(text.as_bytes()) {
+        Ok(None)
+    }
+
+    fn take_text(&mut self, text: &[u8], pipe: &Pipe) -> Result<Option<String>, String> {
+        match Received::parse(text) {
             Ok(Received::Clear) => pipe.playback.lock().clear(),
             _ if self.ending.is_some() => {}
             Ok(Received::Media(audio)) => pipe.playback.lock().push(&audio)?,
             Ok(Received::Mark(name)) => pipe.playback.lock().cue(Cue::Mark(name))?,
             Ok(Received::Handover(reply)) => self.end_after_audio(reply, pipe)?,
             Ok(Received::Other) => {}
+            Ok(Received::Invalid(why)) => return Ok(Some(why)),
             Err(why) => return Err(why),
         }
-        Ok(())
+        Ok(None)
     }
 
     /// The first result counts.

@@ -31,6 +31,8 @@ pub(super) enum StreamMail {
     Start(Box<StreamRequest>, Answer),
     Stop(String, Box<ivr::Reply>, Answer),
     Connected(String),
+    /// The stream's first invalid message, with the cause.
+    Skipped(String, String),
     Ended(String, Result<ivr::Reply, String>),
 }
 
@@ -87,6 +89,9 @@ impl Task<'_> {
                 let _ = answer.send(sent.ok_or(StreamRefusal::Unknown));
             }
             StreamMail::Connected(id) => self.stream_connected(at, &id).await,
+            StreamMail::Skipped(stream, why) => {
+                self.emit(at, None, EventBody::StreamMessageSkipped { stream, why });
+            }
             StreamMail::Ended(id, result) => {
                 let Some(index) = self.streams.iter().position(|one| one.id == id) else { return };
                 let stream = self.streams.remove(index);
