@@ -3,7 +3,7 @@
 use super::access_token::{self, Holder};
 use super::refresh_token::{self, RefreshToken};
 use super::signing_keys;
-use super::{Me, me};
+use super::{Me, end, entitled, me};
 use crate::auth::SignedIn;
 use crate::config::directory::User;
 use crate::secrets::Plain;
@@ -11,11 +11,11 @@ use crate::{App, AppError};
 use serde_json::json;
 use std::sync::Arc;
 use yunling_domain::Micros;
-use yunling_domain::error_code::INTERNAL;
-use yunling_store::Lane;
+use yunling_domain::error_code::{INTERNAL, SIGN_IN_REFUSED};
 use yunling_store::audit::{self, AuditEntry};
 use yunling_store::sessions::{self, Session};
 use yunling_store::user_facts::{self, UserFacts};
+use yunling_store::{Lane, resources};
 
 const DAY_MS: i64 = 24 * 3_600 * 1_000;
 /// A session that nobody goes on with ends after so long.
@@ -101,9 +101,11 @@ pub(crate) async fn open(
     };
     let refresh_until = session.expires_at;
     let writer = app.store().writer();
-    let ended = writer
+    let (ended, version) = writer
         .write(Lane::Live, move |tx| {
             Box::pin(async move {
+                // A later change of the user now waits for this session, and ends it.
+                let version = resources::lock_config_version(tx).await?;
                 let Session { account, email, .. } = &session;
                 let left = MAX_SESSIONS - 1;
                 let ended = sessions::end_oldest(tx, account, email, left, now).await?;
@@ -112,12 +114,18 @@ pub(crate) async fn open(
                 let facts = UserFacts { last_sign_in_at: Some(now), ..facts.await? };
                 user_facts::put(tx, &facts).await?;
                 audit::append(tx, &entry).await?;
-                Ok(ended)
+                Ok((ended, version))
             })
         })
         .await?;
     for session in ended {
         app.sign_in_context().learn(&session, false, now);
+    }
+    // An earlier change may have come while the password was being checked.
+    app.catch_up(version).await?;
+    if entitled(app, &user.account, &user.email).is_none_or(|now| now.password != user.password) {
+        end(app, &signed_in, &signed_in.session).await?;
+        return Err(AppError::new(SIGN_IN_REFUSED));
     }
     with_access(app, &signed_in, token, refresh_until).await
 }

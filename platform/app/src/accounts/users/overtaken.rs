@@ -28,11 +28,13 @@ pub(super) async fn clear(
 ) -> Result<Vec<String>, StoreError> {
     let Turn { account, email, before, after } = turn;
     let (had, has) = (role_of(before), role_of(after));
-    // Whom they invited does not come in their place, nor with more than they could give now.
-    let given = has.map(given_by).unwrap_or_default();
-    invitations::withdraw_of(tx, account, &format!("user {email}"), &given).await?;
     // A user who comes or goes counts as one with another password.
     let has_other_secrets = before.map(|doc| &doc.secrets) != after.map(|doc| &doc.secrets);
+    // Their links give no more than they could give now. After a reset, none remain: a thief of the
+    // old password may have made them.
+    let is_reset = has_other_secrets && kept.is_none();
+    let given = has.filter(|_| !is_reset).map(given_by).unwrap_or_default();
+    invitations::withdraw_of(tx, account, &format!("user {email}"), &given).await?;
     if has_other_secrets || had != has {
         invitations::forget(tx, account, email).await?;
     }
@@ -41,7 +43,7 @@ pub(super) async fn clear(
     }
     // A password reset also recovers a user whose subject changed at the provider. A user who
     // changes their own password keeps their session, and their bindings.
-    if after.is_none() || (has_other_secrets && kept.is_none()) {
+    if after.is_none() || is_reset {
         user_identities::forget(tx, account, email).await?;
     }
     if has_other_secrets || has.is_none() {

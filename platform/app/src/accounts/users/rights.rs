@@ -53,7 +53,7 @@ pub(super) fn given_by(role: Role) -> Vec<String> {
 /// valid that did. What users made for their own account is withdrawn when they change; this holds for
 /// sub-accounts too, for operators, and for a link that was made at the moment of the change.
 pub(crate) fn is_backed(directory: &Directory, link: &Invitation) -> bool {
-    if directory.account(&link.account).is_none() {
+    if directory.account(&link.account).is_none_or(|account| account.suspended) {
         return false;
     }
     if let Some(credential) = link.invited_by.strip_prefix("credential ") {

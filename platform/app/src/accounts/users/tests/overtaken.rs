@@ -149,3 +149,19 @@ async fn an_account_invites_no_more_than_it_can_look_over() {
     withdraw(app, &caller, "inv_1").await.unwrap();
     invited(app, &caller, ONE, Role::Agent).await;
 }
+
+#[tokio::test]
+async fn a_password_reset_ends_what_a_thief_began_with_the_old_password() {
+    let world = World::open().await;
+    let app = &world.app;
+    let stolen = signed_in(&world, ADMIN, "change-me").await.unwrap();
+    let user = known(&world, &stolen).await.unwrap().user;
+    let accomplice = invited(app, &rights(&world, &stolen, None).await, LI, Role::Admin).await;
+    let link = reset(app, &world.caller(), ADMIN).await;
+    accept(app, acceptance(&link.url, NEW), &Client::default()).await.unwrap();
+    assert!(!is_good(&world, &accomplice).await);
+
+    // A sign-in whose password was checked just before the reset.
+    let late = sign_in::open(app, &user, &Client::default(), "password").await;
+    assert_eq!(late.unwrap_err().code, SIGN_IN_REFUSED);
+}
