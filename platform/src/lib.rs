@@ -3,6 +3,7 @@
 
 mod api;
 mod calls;
+mod certificates;
 pub mod cli;
 mod clock;
 mod cluster;

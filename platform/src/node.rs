@@ -1,7 +1,6 @@
 //! A node: the parts of a running process, started in the order in which they need each other and
 //! stopped in the reverse.
 
-use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,9 +18,7 @@ use yunling_domain::Lang;
 use yunling_store::ids::IdMint;
 use yunling_store::lease::NodeLease;
 use yunling_store::{Store, StoreError};
-use yunling_switch::{
-    FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers, TlsIdentity,
-};
+use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
 use yunling_switch_contract::Transport;
 use yunling_workers::Workers;
 
@@ -33,7 +30,7 @@ use crate::ports::{Minting, Pokes, Watchers};
 use crate::roles::Roles;
 use crate::smtp::Smtp;
 use crate::telemetry::prometheus;
-use crate::{http, start_resources};
+use crate::{certificates, http, start_resources};
 
 /// How long the node number is held without being renewed.
 const NODE_LEASE_MS: i64 = 30_000;
@@ -182,7 +179,7 @@ impl Node {
     }
 
     /// Has something done for as long as the node lives.
-    fn start_chore(&self, chore: impl Future<Output = ()> + Send + 'static) {
+    pub(crate) fn start_chore(&self, chore: impl Future<Output = ()> + Send + 'static) {
         let stopping = self.stopping.clone();
         self.chores.spawn(async move {
             stopping.run_until_cancelled(chore).await;
@@ -322,17 +319,7 @@ impl Node {
 }
 
 pub(crate) fn switch_config(settings: &Settings, id_key: [u8; 32]) -> anyhow::Result<SwitchConfig> {
-    let read = |file: &Path, key: &str| {
-        std::fs::read(file)
-            .with_context(|| format!("sip.tls.{key}: cannot read {}", file.display()))
-    };
-    let tls = match &settings.sip.tls {
-        Some(files) => Some(TlsIdentity {
-            certificate: read(&files.certificate, "certificate")?,
-            key: read(&files.key, "key")?,
-        }),
-        None => None,
-    };
+    let tls = settings.sip.tls.as_ref().map(certificates::sip_identity).transpose()?;
     let listen = settings.sip.listen.iter().map(|listen| SipListen {
         transport: match listen.0.transport {
             SipTransport::Udp => Transport::Udp,

@@ -11,6 +11,7 @@ use yunling_app::config::settings::Settings;
 use yunling_app::config::yaml::Parsed;
 use yunling_domain::NodeNumber;
 
+use crate::certificates::Certificates;
 use crate::node::Node;
 use crate::roles::Roles;
 use crate::telemetry::{Export, Traces};
@@ -51,15 +52,17 @@ impl Serve {
 
 async fn serve(settings: Settings, roles: Roles) -> anyhow::Result<()> {
     let stop = stop_signal()?;
+    let certificates = Certificates::new(&settings)?;
     let tls = settings.http.tls.as_ref().map(http::load_tls).transpose()?;
     // Bound before anything is dialled: a port that is in use is the likeliest trouble.
     let listener = bind("http.listen", settings.http.listen, roles).await?;
-    let listener = listener.map(|listener| listener.with_tls(tls));
+    let listener = listener.map(|listener| listener.with_tls(tls.clone()));
     let metrics_listener = match settings.http.metrics_listen.as_deref() {
         Some(address) => bind("http.metrics_listen", *address, roles).await?,
         None => None,
     };
     let mut node = Box::pin(Node::start(settings, roles)).await?;
+    node.start_chore(certificates.watch(node.app.settings().clone(), tls, node.switch.clone()));
     let server = match listener {
         Some(listener) if roles.api => Some(listener.serve(&node, None).await?),
         Some(listener) => Some(listener.serve_health(&node).await),

@@ -22,7 +22,6 @@ use poem::endpoint::BoxEndpoint;
 use poem::listener::{Acceptor as _, Listener as _, TcpAcceptor, TcpListener};
 use poem::web::Data;
 use poem::{Endpoint as _, EndpointExt as _, Response, Route, get, handler};
-use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 use yunling_app::App;
 
@@ -38,7 +37,7 @@ pub(crate) use self::client_address::client_address;
 pub(crate) use self::coding::takes;
 pub(crate) use self::departure::Departure;
 pub(crate) use self::guard::RequestId;
-pub(crate) use self::tls::load_tls;
+pub(crate) use self::tls::{Tls, load_tls};
 
 /// How long requests that are being answered may take once the server stops.
 const LAST_ANSWERS: Duration = Duration::from_secs(5);
@@ -49,7 +48,7 @@ const IDLE: Duration = Duration::from_secs(60);
 pub(crate) struct Listener {
     acceptor: TcpAcceptor,
     address: SocketAddr,
-    tls: Option<TlsAcceptor>,
+    tls: Option<Tls>,
 }
 
 /// A server that answers.
@@ -79,7 +78,7 @@ pub(crate) async fn bind_for(key: &str, address: SocketAddr) -> anyhow::Result<L
 
 impl Listener {
     /// Serves HTTPS if `tls` is given.
-    pub(crate) fn with_tls(self, tls: Option<TlsAcceptor>) -> Self {
+    pub(crate) fn with_tls(self, tls: Option<Tls>) -> Self {
         Self { tls, ..self }
     }
 

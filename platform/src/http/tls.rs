@@ -7,6 +7,7 @@ use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
 use anyhow::Context as _;
+use arc_swap::ArcSwap;
 use poem::http::uri::Scheme;
 use poem::listener::{Acceptor, TcpAcceptor};
 use poem::web::{LocalAddr, RemoteAddr};
@@ -24,8 +25,24 @@ use yunling_app::config::settings::HttpTls;
 
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// The TLS settings of new connections. Clones share them.
+#[derive(Clone)]
+pub(crate) struct Tls(Arc<ArcSwap<ServerConfig>>);
+
+impl Tls {
+    /// Reads the files again. If they are unusable, the old certificate stays.
+    pub(crate) fn reload(&self, files: &HttpTls) -> anyhow::Result<()> {
+        self.0.store(Arc::new(read(files)?));
+        Ok(())
+    }
+}
+
 /// Reads the certificate chain and the key, and checks that they belong together.
-pub(crate) fn load_tls(files: &HttpTls) -> anyhow::Result<TlsAcceptor> {
+pub(crate) fn load_tls(files: &HttpTls) -> anyhow::Result<Tls> {
+    Ok(Tls(Arc::new(ArcSwap::from_pointee(read(files)?))))
+}
+
+fn read(files: &HttpTls) -> anyhow::Result<ServerConfig> {
     let certificate = files.certificate.display();
     let chain = CertificateDer::pem_file_iter(&files.certificate)
         .and_then(|items| items.collect::<Result<Vec<_>, _>>())
@@ -41,13 +58,13 @@ pub(crate) fn load_tls(files: &HttpTls) -> anyhow::Result<TlsAcceptor> {
         .context("http.tls: the key cannot be used with the certificate")?;
     // The origin checks read the Host header, which HTTP/2 does not send.
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
-    Ok(TlsAcceptor::from(Arc::new(config)))
+    Ok(config)
 }
 
 /// Accepts TCP connections, with TLS if it is configured.
 pub(super) struct MaybeTls {
     pub(super) tcp: TcpAcceptor,
-    pub(super) tls: Option<TlsAcceptor>,
+    pub(super) tls: Option<Tls>,
 }
 
 impl Acceptor for MaybeTls {
@@ -62,7 +79,8 @@ impl Acceptor for MaybeTls {
         let Some(tls) = &self.tls else {
             return Ok((Either::Left(stream), local, remote, scheme));
         };
-        let handshake = Box::pin(timeout(HANDSHAKE_TIMEOUT, tls.accept(stream)));
+        let acceptor = TlsAcceptor::from(tls.0.load_full());
+        let handshake = Box::pin(timeout(HANDSHAKE_TIMEOUT, acceptor.accept(stream)));
         Ok((Either::Right(Encrypted::Handshake(handshake)), local, remote, Scheme::HTTPS))
     }
 }

@@ -14,6 +14,7 @@ mod calls_notice;
 mod calls_trunk_states;
 mod calls_trunks;
 mod carriers;
+mod certificates;
 mod cluster_centre;
 mod cluster_config;
 mod cluster_requests;

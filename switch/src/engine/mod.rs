@@ -28,7 +28,7 @@ use yunling_switch_contract::{
     TrunkPlan, WebSocket, WebSocketInput,
 };
 
-use crate::config::{StartError, SwitchConfig};
+use crate::config::{StartError, SwitchConfig, TlsIdentity};
 use crate::media::{Certificate, MediaPlane, MediaStartError};
 use crate::phones::Registrar;
 use crate::sip::ids::IdSource;
@@ -182,6 +182,14 @@ impl Switch {
     /// [`Switch::close`], too.
     pub fn certificate_of(&self, peer: &Peer) -> Option<Vec<u8>> {
         self.core.stack.certificate_of(peer)
+    }
+
+    /// Presents this certificate on new TLS connections. Open connections are not touched.
+    ///
+    /// # Errors
+    /// The certificate or its key is unusable; the old one stays.
+    pub fn replace_certificate(&self, identity: &TlsIdentity) -> Result<(), StartError> {
+        self.core.stack.replace_certificate(identity)
     }
 
     /// Answers OPTIONS from trunks with 200 for this long, and then with 503, so that a carrier or

@@ -28,6 +28,7 @@ mod flood;
 mod framing;
 mod message;
 mod names;
+mod own_certificate;
 mod reach;
 mod reader;
 mod repair;
@@ -175,7 +176,7 @@ impl Stack {
         vitals: &Vitals,
         on_message: OnMessage,
     ) -> Result<Self, StartError> {
-        let ours = config.tls.map(tls::our_certificate).transpose()?;
+        let ours = config.tls.map(own_certificate::OwnCertificate::new).transpose()?;
         let server = ours.as_ref().map(TlsServer::new).transpose()?;
         let mut listeners = Vec::with_capacity(config.listen.len());
         let mut accepting = Vec::new();
@@ -269,6 +270,10 @@ impl Stack {
     /// What each socket is really bound to.
     pub(crate) fn addresses(&self) -> Vec<(Transport, SocketAddr)> {
         self.listeners.iter().map(|listener| (listener.transport, listener.local)).collect()
+    }
+
+    pub(crate) fn replace_certificate(&self, identity: &TlsIdentity) -> Result<(), StartError> {
+        self.streams.tls().replace_certificate(identity)
     }
 
     /// The certificate that a TLS trunk showed when it was last connected to, in DER.

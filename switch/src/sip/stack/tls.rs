@@ -13,8 +13,7 @@ use tokio::time::timeout;
 use tokio_rustls::rustls::client::danger::ServerCertVerifier;
 use tokio_rustls::rustls::crypto::{CryptoProvider, aws_lc_rs as provider};
 use tokio_rustls::rustls::pki_types::pem::PemObject as _;
-use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
-use tokio_rustls::rustls::sign::{CertifiedKey, SingleCertAndKey};
+use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName};
 use tokio_rustls::rustls::{
     CertificateError, ClientConfig, Error, OtherError, RootCertStore, ServerConfig,
 };
@@ -22,6 +21,7 @@ use tokio_rustls::{TlsAcceptor, TlsConnector, client, server};
 use yunling_switch_contract::{Peer, TlsTrust};
 
 use super::Unreachable;
+use super::own_certificate::OwnCertificate;
 use super::verifier::{Belief, OtherFingerprint, Verifier};
 use crate::config::{StartError, TlsIdentity};
 
@@ -60,15 +60,22 @@ pub(super) struct Tls {
     first: usize,
     provider: Arc<CryptoProvider>,
     /// What a trunk gets that asks who we are.
-    ours: Option<Arc<SingleCertAndKey>>,
+    ours: Option<Arc<OwnCertificate>>,
     known: Mutex<Known>,
 }
 
 impl Tls {
     /// Trunks are numbered from `first`; those that ask for our certificate get `ours`.
-    pub(super) fn new(first: usize, ours: Option<Arc<SingleCertAndKey>>) -> Self {
+    pub(super) fn new(first: usize, ours: Option<Arc<OwnCertificate>>) -> Self {
         let provider = Arc::new(provider::default_provider());
         Self { first, provider, ours, known: Mutex::default() }
+    }
+
+    pub(super) fn replace_certificate(&self, identity: &TlsIdentity) -> Result<(), StartError> {
+        self.ours.as_ref().ok_or(StartError::NoTlsIdentity)?.replace(identity)?;
+        // A resumed session would keep the old certificate.
+        self.known.lock().clients.clear();
+        Ok(())
     }
 
     /// The number of a trunk, by which [`Tls::shake_hands`] knows whom to expect.
@@ -261,25 +268,13 @@ fn fingerprint<'a>(error: &'a (dyn StdError + Send + Sync + 'static)) -> Option<
     error.downcast_ref::<OtherFingerprint>().map(|other| other.0.as_str())
 }
 
-/// Reads our certificate and its key.
-pub(super) fn our_certificate(identity: &TlsIdentity) -> Result<Arc<SingleCertAndKey>, StartError> {
-    let chain = CertificateDer::pem_slice_iter(&identity.certificate)
-        .collect::<Result<Vec<_>, _>>()
-        .map_err(|error| StartError::Tls(format!("sip.tls.certificate: {error}")))?;
-    let key = PrivateKeyDer::from_pem_slice(&identity.key)
-        .map_err(|error| StartError::Tls(format!("sip.tls.key: {error}")))?;
-    let certified = CertifiedKey::from_der(chain, key, &provider::default_provider())
-        .map_err(|error| StartError::Tls(format!("sip.tls: {error}")))?;
-    Ok(Arc::new(SingleCertAndKey::from(certified)))
-}
-
 /// Makes connections from outside safe: we prove who we are.
 #[derive(Clone)]
 pub(super) struct TlsServer(TlsAcceptor);
 
 impl TlsServer {
     /// Shows that certificate.
-    pub(super) fn new(ours: &Arc<SingleCertAndKey>) -> Result<Self, StartError> {
+    pub(super) fn new(ours: &Arc<OwnCertificate>) -> Result<Self, StartError> {
         let config = ServerConfig::builder_with_provider(Arc::new(provider::default_provider()))
             .with_safe_default_protocol_versions()
             .map_err(|error| StartError::Tls(error.to_string()))?

@@ -174,7 +174,7 @@ impl Http {
     }
 }
 
-/// `http.tls:` — PEM files, read at startup.
+/// `http.tls:` — PEM files, read again when they change.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct HttpTls {
