@@ -15,6 +15,7 @@ use crate::auth::{Dial, ReadCalls};
 use crate::click_to_call::submit::gate;
 use crate::compliance::{callee_caps, number_privacy};
 use crate::config::directory::{Account, Application};
+use crate::conversations::own;
 use crate::requests::idempotency::{Idempotency, Once, Repeatable};
 use crate::{App, AppError, Granted};
 
@@ -106,6 +107,7 @@ pub async fn submit(
         user_data: params.text("userData", 256)?,
         is_call_back: false,
         is_masked: false,
+        created_by: caller.user().map(|user| user.user.email.to_string()),
         tries: 0,
         due_at: now,
     };
@@ -156,6 +158,12 @@ pub async fn list(
 /// Withdraws a call that is not being dialled.
 pub async fn cancel(app: &App, caller: &Granted<Dial>, id: ConversationId) -> Result<(), AppError> {
     let account = caller.account().clone();
+    if let Some(user) = caller.limited_user()
+        && let Some(call) = queue_calls::get(app.store().reader(), &account, &id).await?
+        && call.created_by.as_deref() != Some(&*user.user.email)
+    {
+        return Err(own::not_own());
+    }
     app.forward_to_centre(&account, None).await?;
     if !app.centre().is_some_and(|centre| centre.cancel_queue_call(&account, &id)) {
         return Err(

@@ -166,6 +166,11 @@ impl<S: ScopeKind> Granted<S> {
         self.user.as_ref()
     }
 
+    /// The user, if their role lets them control only their own calls.
+    pub fn limited_user(&self) -> Option<&SignedIn> {
+        self.user().filter(|_| !self.scopes.include(Scope::ReadCalls))
+    }
+
     /// Whether it is the platform's operator who acts here, and may change what is his.
     pub fn is_operator(&self) -> bool {
         self.is_operator

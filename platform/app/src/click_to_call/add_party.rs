@@ -3,7 +3,7 @@
 use super::submit::{ClickRequest, gate, validate};
 use crate::auth::{Dial, Granted};
 use crate::compliance::caller_id_pools;
-use crate::conversations::find;
+use crate::conversations::{find, own};
 use crate::ports::Command;
 use crate::ports::CommandError;
 use crate::requests::click_spec::AdditionSpec;
@@ -30,6 +30,7 @@ pub async fn add_party(
 ) -> Result<CallId, AppError> {
     let account = caller.account();
     let click = find::find(app, account, application, conversation, None).await?;
+    own::require(app, caller, &click).await?;
     app.forward_to_conversation(account, conversation).await?;
     let directory = app.directory();
     let application = directory

@@ -2,7 +2,7 @@
 //! and one that is over is no error.
 
 use crate::auth::{Dial, Granted, Page};
-use crate::conversations::find;
+use crate::conversations::{find, own};
 use crate::ports::Command;
 use crate::{App, AppError};
 use yunling_domain::{ApplicationId, ConversationId};
@@ -14,7 +14,7 @@ use yunling_store::{Lane, StoreError, attempts, talks};
 /// runs on another node is marked for that one, which looks every second.
 ///
 /// # Errors
-/// `UNKNOWN_APPLICATION`, `NOT_FOUND`.
+/// `UNKNOWN_APPLICATION`, `NOT_FOUND`; `SCOPE_MISSING` for an agent and another's call.
 pub async fn cancel(
     app: &App,
     caller: &Granted<Dial>,
@@ -24,6 +24,7 @@ pub async fn cancel(
 ) -> Result<(), AppError> {
     let account = caller.account();
     let click = find::find_any(app, account, application, conversation, page).await?;
+    own::require(app, caller, &click).await?;
     // Not forwarded: the mark works even if the conversation's node is unreachable.
     let runs_here =
         app.conversations().filter(|talks| talks.phase(account, conversation).is_some());

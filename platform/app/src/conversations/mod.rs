@@ -7,6 +7,7 @@ pub mod follow;
 pub mod get_sip;
 mod hang_up;
 pub mod live;
+pub(crate) mod own;
 pub mod sip_trace;
 pub mod status_callbacks;
 pub mod streams;

@@ -27,6 +27,9 @@ pub struct ClickSpec {
     /// where it was made with other credentials.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subject: Option<String>,
+    /// The e-mail address of the console user who requested it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub created_by: Option<String>,
 }
 
 impl ClickSpec {

@@ -39,10 +39,11 @@ use super::voice::{is_semantic, page, stamp, zone};
 pub(super) use self::envelope::failure;
 pub(super) use self::pages::{AllowPages, place};
 
-/// A request with what it means beside its body: of another application, or by another page, the
-/// same body is another request.
-fn whole(application: &str, known: &Known, body: &[u8]) -> Vec<u8> {
-    let subject = known.page.as_ref().map_or("", |page| page.subject.as_str());
+/// A request with what it means beside its body: of another application, or by another page or
+/// agent, the same body is another request.
+fn whole(application: &str, (known, caller): (&Known, &Granted<Dial>), body: &[u8]) -> Vec<u8> {
+    let agent = caller.limited_user().map_or("", |_| caller.who());
+    let subject = known.page.as_ref().map_or(agent, |page| page.subject.as_str());
     [application.as_bytes(), b"\0", subject.as_bytes(), b"\0", body].concat()
 }
 
@@ -144,7 +145,11 @@ impl CtcApi {
             request.action(&[Action::Click2Call])?;
             let envelope = click_to_call::submit::Envelope {
                 api_version: version.0,
-                idempotency: idempotency_key.of(&whole(&application_sid.0, &known, &bytes))?,
+                idempotency: idempotency_key.of(&whole(
+                    &application_sid.0,
+                    (&known, &caller),
+                    &bytes,
+                ))?,
                 traceparent: trace_context::current(),
                 page: known.page,
             };
@@ -168,7 +173,8 @@ impl CtcApi {
     /// party does, the remaining two stay connected.
     ///
     /// An API key requires the `calls:dial` scope. A browser token can cancel its subject's
-    /// conversations but cannot add parties.
+    /// conversations but cannot add parties. A user with the role `agent` can act only on their own
+    /// conversations.
     #[oai(
         path = "/Accounts/:accountSid/Applications/:applicationSid/ctc/Conversations/:conversationSid",
         method = "post",

@@ -7,12 +7,12 @@ use yunling_app::cdrs::exports;
 use yunling_app::cdrs::exports::Pace;
 use yunling_app::config::documents::ResourceKind;
 
+use super::operations::{self, Operation, outcome};
 use super::people::{AGENT, ANALYST, FOREIGN, OPERATOR, OWNER};
 use super::world::{
     ACCOUNT, APPID, OTHER, OTHER_TOKEN, SUSPENDED, SUSPENDED_TOKEN, TOKEN, World, basic, sample,
 };
 use super::{ctc, ctc_recordings};
-use crate::api::spec;
 
 /// Operations of the admin API that need the scope `notices:send`.
 const SENDING: [&str; 18] = [
@@ -63,69 +63,9 @@ const FOR_EVERYBODY: [&str; 2] = ["getPolicy", "listPromptPacks"];
 /// The other account's own application, which it may see.
 const OTHER_APPID: &str = "33";
 
-/// A list for whoever takes one.
-const CSV: &[u8] = b"number,amount,due\n13800100001,12.50,2026-12-01\n";
-
-struct Operation {
-    id: String,
-    method: Method,
-    path: String,
-    body: Value,
-    security: Value,
-    /// Whether its body is an audio file.
-    takes_audio: bool,
-    /// Whether its body is a CSV file.
-    takes_csv: bool,
-}
-
-impl Operation {
-    fn is_published(&self) -> bool {
-        self.path.starts_with("/Accounts/")
-    }
-
-    fn is_the_operators(&self) -> bool {
-        self.security.to_string().contains("operatorToken")
-    }
-
-    /// Whether it is about the signed-in user, and so for no other credential.
-    fn is_a_users(&self) -> bool {
-        self.security == json!([{ "session": [] }])
-    }
-
-    /// Whether it begins a session, or goes on with one: `sign_in` tries those.
-    fn is_before_a_session(&self) -> bool {
-        self.security == json!([]) || self.security == json!([{ "refreshCookie": [] }])
-    }
-
-    /// The path with these values of its parameters.
-    fn path(&self, values: &[(&str, &str)]) -> String {
-        let path = values.iter().fold(self.path.clone(), |path, (name, value)| {
-            path.replace(&format!("{{{name}}}"), value)
-        });
-        assert!(!path.contains('{'), "{path}: the test has no value for a parameter");
-        path
-    }
-}
-
+/// Those that need a credential, in an order in which each can succeed.
 fn operations() -> Vec<Operation> {
-    let document = spec();
-    let mut operations = Vec::new();
-    for (path, methods) in document["paths"].as_object().unwrap() {
-        for (method, operation) in methods.as_object().unwrap() {
-            let content = &operation["requestBody"]["content"]["application/json"];
-            let example =
-                content["examples"].as_object().and_then(|examples| examples.values().next());
-            operations.push(Operation {
-                id: operation["operationId"].as_str().unwrap().to_owned(),
-                method: method.to_uppercase().parse().unwrap(),
-                path: path.clone(),
-                security: operation["security"].clone(),
-                takes_audio: operation["requestBody"]["content"]["audio/*"].is_object(),
-                takes_csv: operation["requestBody"]["content"]["text/csv"].is_object(),
-                body: example.map_or(Value::Null, |example| example["value"].clone()),
-            });
-        }
-    }
+    let mut operations = operations::all();
     // Last, for after them the account's token is another, the recording, the export's file and its
     // schedule are gone, and the batch cannot be paused. A campaign goes through its life.
     let order = [
@@ -159,52 +99,6 @@ fn operations() -> Vec<Operation> {
     let operators = operations.iter().filter(|operation| operation.is_the_operators());
     assert!(operators.count() >= 5, "apply, and those of the trunks");
     operations
-}
-
-/// What became of an exchange, alike for both surfaces.
-async fn outcome(world: &World, operation: &Operation, path: &str, authorization: &str) -> String {
-    let method = operation.method.clone();
-    let got = if operation.takes_audio {
-        world.upload(path, authorization).await
-    } else if operation.takes_csv {
-        let header = [("authorization", authorization.as_bytes())];
-        let headers = if authorization.is_empty() { &[][..] } else { &header[..] };
-        world.send(method, path, headers, CSV.to_vec()).await
-    } else if method == Method::PUT {
-        // Whoever may, makes what is not there: here is asked about what is.
-        let headers = [("authorization", authorization.as_bytes()), ("if-match", b"*")];
-        let headers = if authorization.is_empty() { &headers[1..] } else { &headers[..] };
-        world.send(method, path, headers, operation.body.to_string().into_bytes()).await
-    } else {
-        world.ask(method, path, authorization, operation.body.clone()).await
-    };
-    if operation.is_published() {
-        assert_eq!(got.status, StatusCode::OK, "{} {}", operation.id, got.text);
-        // What is followed is told as events.
-        let followed = got.header("content-type") == Some("text/event-stream");
-        match got.body["statusCode"].as_str().unwrap_or(if followed { "0" } else { "none" }) {
-            "0" | "00000" => "done".to_owned(),
-            "10004" => "lower".to_owned(),
-            "11005" | "12004" => "not found".to_owned(),
-            code if code.len() == 5 && code.starts_with("10") => "refused".to_owned(),
-            "-1" => match got.body["errorCode"].as_str().unwrap() {
-                "10004" => "lower".to_owned(),
-                _ => "refused".to_owned(),
-            },
-            _ => got.body["statusmsg"].as_str().unwrap().to_owned(),
-        }
-    } else {
-        match got.status {
-            status if status.is_success() => "done".to_owned(),
-            StatusCode::UNAUTHORIZED => "refused".to_owned(),
-            StatusCode::FORBIDDEN if got.body["code"] == "account_suspended" => {
-                "refused".to_owned()
-            }
-            StatusCode::FORBIDDEN => "lower".to_owned(),
-            StatusCode::NOT_FOUND => "not found".to_owned(),
-            status => format!("{status} {}", got.text),
-        }
-    }
 }
 
 /// An export whose file can be had, and a schedule.

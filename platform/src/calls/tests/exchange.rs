@@ -47,6 +47,7 @@ pub(super) fn plain() -> ClickSpec {
         last_minute_voice: None,
         masked: false,
         subject: None,
+        created_by: None,
     }
 }
 

@@ -31,6 +31,9 @@ pub struct QueueCall {
     pub is_call_back: bool,
     /// Whether the customer's number is masked.
     pub is_masked: bool,
+    /// The e-mail address of the console user who requested it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub created_by: Option<String>,
     /// How often it was dialled.
     #[serde(skip)]
     pub tries: i32,
@@ -70,17 +73,26 @@ pub async fn all(
 ) -> Result<Vec<QueueCall>, StoreError> {
     let sql =
         "SELECT spec, tries, due_at FROM queue_call WHERE account = ? ORDER BY created_at, id";
-    let read = |(spec, tries, due_at): (Value, i32, i64)| {
-        let call = serde_json::from_value(spec)
-            .inspect_err(|error| tracing::error!(%error, "skipped an invalid queue call"))
-            .ok()?;
-        Some(QueueCall { tries, due_at: Micros(due_at), ..call })
-    };
-    Ok(backend::query(connection, sql, values![account.as_str()])
-        .await?
-        .into_iter()
-        .filter_map(read)
-        .collect())
+    let rows = backend::query(connection, sql, values![account.as_str()]).await?;
+    Ok(rows.into_iter().filter_map(read).collect())
+}
+
+/// One call of an account.
+pub async fn get(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &ConversationId,
+) -> Result<Option<QueueCall>, StoreError> {
+    let sql = "SELECT spec, tries, due_at FROM queue_call WHERE id = ? AND account = ?";
+    let rows = backend::query(connection, sql, values![id.as_str(), account.as_str()]).await?;
+    Ok(rows.into_iter().find_map(read))
+}
+
+fn read((spec, tries, due_at): (Value, i32, i64)) -> Option<QueueCall> {
+    let call = serde_json::from_value(spec)
+        .inspect_err(|error| tracing::error!(%error, "skipped an invalid queue call"))
+        .ok()?;
+    Some(QueueCall { tries, due_at: Micros(due_at), ..call })
 }
 
 /// Counts a try. Returns false if another node took it or the call is gone.

@@ -104,6 +104,7 @@ pub(super) async fn store(
         last_minute_voice: checked.last_minute_voice,
         masked: checked.masked,
         subject,
+        created_by: checked.created_by,
     };
     let mut urls = serde_json::json!({});
     callbacks::urls::store(&mut urls, UrlSource::Cdr, checked.cdr_url, application);

@@ -92,7 +92,7 @@ async fn decide_and_store(
         Some((account, application))
     });
     let (account, application) = found.ok_or_else(|| AppError::new(UNKNOWN_APPLICATION))?;
-    let checked = validate::click(request, application, envelope.page.as_ref())?;
+    let checked = validate::click(request, (account, application), caller, envelope.page.as_ref())?;
     // A call to an agent's phone runs where the agent is, so that the ACD knows of it.
     let parties = [&checked.caller, &checked.callee];
     match parties.iter().find_map(|number| account.agent_phones.agent_at(&number.stored())) {

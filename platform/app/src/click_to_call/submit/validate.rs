@@ -3,9 +3,9 @@
 
 use super::request::ClickRequest;
 use crate::AppError;
-use crate::auth::Page;
+use crate::auth::{Dial, Granted, Page};
 use crate::compliance::caller_id_pools::read_name;
-use crate::config::directory::Application;
+use crate::config::directory::{Account, Application};
 use crate::requests::click_spec::VoiceNames;
 use crate::requests::fields::{
     FieldText, bad, media_is_there, number, optional, parameter, required, url,
@@ -32,6 +32,7 @@ pub(super) struct Checked {
     pub(super) max_duration_s: Option<u32>,
     pub(super) last_minute_voice: Option<String>,
     pub(super) masked: bool,
+    pub(super) created_by: Option<String>,
     pub(super) user_data: Option<String>,
     pub(super) cdr_url: Option<String>,
     pub(super) status_url: Option<String>,
@@ -51,7 +52,8 @@ pub(crate) struct CheckedAddition {
 
 pub(super) fn click(
     request: &ClickRequest,
-    application: &Application,
+    (account, application): (&Account, &Application),
+    by: &Granted<Dial>,
     page: Option<&Page>,
 ) -> Result<Checked, AppError> {
     let request = &match page {
@@ -82,7 +84,11 @@ pub(super) fn click(
             .map_err(parameter)?,
         last_minute_voice: name("lastMinVoice", &request.last_min_voice)?,
         masked: masked(optional("maskedCallee", &request.masked_callee)?).map_err(parameter)?,
+        created_by: by.user().map(|user| user.user.email.to_string()),
     };
+    if let Some(user) = by.limited_user() {
+        within_the_agent_role(&checked, account, &user.user.email)?;
+    }
     voices_are_there(&checked.voices, application)?;
     if let Some(name) = &checked.last_minute_voice {
         media_is_there("lastMinVoice", name, application)?;
@@ -106,6 +112,25 @@ pub(crate) fn addition(
     };
     voices_are_there(&checked.voices, application)?;
     Ok(checked)
+}
+
+/// An agent cannot call in a colleague's name, or have a record and its recording sent elsewhere.
+fn within_the_agent_role(
+    checked: &Checked,
+    account: &Account,
+    email: &str,
+) -> Result<(), AppError> {
+    for (field, url) in [("statusUrl", &checked.status_url), ("cdrUrl", &checked.cdr_url)] {
+        if url.is_some() {
+            return Err(bad(field, "not allowed for your role: the application's setting is used"));
+        }
+    }
+    let agent = account.agent_phones.agent_at(&checked.caller.stored());
+    let agent = agent.and_then(|number| account.routing.agents.get(number.as_str()));
+    if agent.is_some_and(|agent| agent.user.as_deref() != Some(email)) {
+        return Err(bad("caller", "is another agent's phone"));
+    }
+    Ok(())
 }
 
 /// What the browser token settles is not the page's to choose; nor are addresses of callbacks, by

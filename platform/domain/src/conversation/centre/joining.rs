@@ -184,8 +184,14 @@ impl Centre {
             (LegEvent::Played(..), Part::Offered) if !member.awaits_bridge && !member.is_ready => {
                 self.connect(party, core)
             }
-            (LegEvent::Answered, Part::Transfer) => self.complete_transfer(party, core),
-            (LegEvent::Answered, Part::Consulted { .. }) => self.answered(party, core),
+            (LegEvent::Answered, Part::Transfer) => {
+                self.complete_transfer(party, core);
+                member.announce_auto_answer(core);
+            }
+            (LegEvent::Answered, Part::Consulted { .. }) => {
+                self.answered(party, core);
+                member.announce_auto_answer(core);
+            }
             (LegEvent::Answered, Part::Supervisor { .. }) => {
                 member.notify_supervisor("connected", core);
                 member
@@ -214,10 +220,7 @@ impl Centre {
         );
         let Some(member) = self.member(party) else { return };
         member.awaits_bridge = false;
-        let needs_tone = member
-            .assignment
-            .as_ref()
-            .is_some_and(|one| one.agent.auto_answer && one.phone == PhoneType::Browser);
+        let needs_tone = member.answers_silently();
         match (&self.stage, &self.visit) {
             (Stage::Waiting(_), Some(visit)) if !visit.queue.agent_hears.is_empty() => core.say(
                 party,

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use super::{AgentEvent, CallEvent, Centre, Effect, Subtype};
-use crate::centre::Name;
 use crate::centre::acd::{Assignment, Request};
 use crate::centre::operation::Supervision;
-use crate::conversation::Party;
+use crate::centre::{Name, PhoneType};
 use crate::conversation::core::Core;
+use crate::conversation::{Output, Party, Segment};
 
 /// What a member does in the call.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -81,6 +81,20 @@ impl Member {
 
     pub(super) fn agent(&self) -> Option<Name> {
         self.assignment.as_ref().map(|assignment| Arc::clone(&assignment.agent.number))
+    }
+
+    /// Whether it is a WebPhone that picks up without ringing.
+    pub(super) fn answers_silently(&self) -> bool {
+        self.assignment
+            .as_ref()
+            .is_some_and(|one| one.agent.auto_answer && one.phone == PhoneType::Browser)
+    }
+
+    /// A colleague must not be able to open an agent's microphone unnoticed.
+    pub(super) fn announce_auto_answer(&self, core: &mut Core) {
+        if self.answers_silently() {
+            core.effects.put(Output::Announce { party: self.party, what: Segment::Beep });
+        }
     }
 
     pub(super) fn notify(&self, event: AgentEvent, core: &mut Core) {

@@ -146,7 +146,7 @@ impl QueueCallsApi {
     /// Cancel a queue call
     ///
     /// Cancels a queue call that has not been dialled yet. No CDR is written. Requires the `calls:dial`
-    /// scope.
+    /// scope. A user with the role `agent` can cancel only the calls that they created.
     #[oai(
         path = "/api/v1/queue-calls/:queueCallId",
         method = "delete",

@@ -132,6 +132,7 @@ impl Task<'_> {
             user_data: centre.user_data.clone(),
             is_call_back: true,
             is_masked: centre.is_masked,
+            created_by: None,
             tries: 0,
             due_at: now,
         };

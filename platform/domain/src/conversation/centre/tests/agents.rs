@@ -110,6 +110,16 @@ fn a_web_phone_with_auto_answer_connects_after_a_tone() {
 }
 
 #[test]
+fn a_colleague_cannot_open_a_web_phone_without_a_tone() {
+    for op in ["consult agentNo=b", "transfer agentNo=b"] {
+        let b = json!({"auto_answer": true, "phone": "browser", "queues": {}});
+        let mut rig = Rig::queue(json!({}), json!({"a": {}, "b": b}));
+        rig.call("q").answer("a").op("a", op).answer("b").hears("b=Beep");
+        rig.after(1).hears(if op.starts_with("consult") { "b=a" } else { "b=c0" });
+    }
+}
+
+#[test]
 fn without_a_free_channel_pstn_agents_wait_and_others_do_not() {
     let full = crate::Termination {
         text: "account".to_owned(),

@@ -1,0 +1,135 @@
+//! The operations of the OpenAPI document, and how to try one with its example.
+
+use poem::http::{Method, StatusCode};
+use serde_json::{Value, json};
+
+use super::world::World;
+use crate::api::spec;
+
+/// The body of operations that take a list.
+const CSV: &[u8] = b"number,amount,due\n13800100001,12.50,2026-12-01\n";
+
+pub(super) struct Operation {
+    pub(super) id: String,
+    pub(super) method: Method,
+    pub(super) path: String,
+    pub(super) body: Value,
+    security: Value,
+    /// Whether its body is an audio file.
+    takes_audio: bool,
+    /// Whether its body is a CSV file.
+    takes_csv: bool,
+}
+
+impl Operation {
+    pub(super) fn is_published(&self) -> bool {
+        self.path.starts_with("/Accounts/")
+    }
+
+    pub(super) fn is_the_operators(&self) -> bool {
+        self.security.to_string().contains("operatorToken")
+    }
+
+    /// Whether it is about the signed-in user, and so for no other credential.
+    pub(super) fn is_a_users(&self) -> bool {
+        self.security == json!([{ "session": [] }])
+    }
+
+    /// Whether it begins a session, or goes on with one: `sign_in` tries those.
+    pub(super) fn is_before_a_session(&self) -> bool {
+        self.security == json!([]) || self.security == json!([{ "refreshCookie": [] }])
+    }
+
+    /// The path with these values of its parameters.
+    pub(super) fn path(&self, values: &[(&str, &str)]) -> String {
+        let path = values.iter().fold(self.path.clone(), |path, (name, value)| {
+            path.replace(&format!("{{{name}}}"), value)
+        });
+        assert!(!path.contains('{'), "{path}: the test has no value for a parameter");
+        path
+    }
+}
+
+pub(super) fn all() -> Vec<Operation> {
+    let document = spec();
+    let mut operations = Vec::new();
+    for (path, methods) in document["paths"].as_object().unwrap() {
+        for (method, operation) in methods.as_object().unwrap() {
+            let content = &operation["requestBody"]["content"]["application/json"];
+            let example =
+                content["examples"].as_object().and_then(|examples| examples.values().next());
+            operations.push(Operation {
+                id: operation["operationId"].as_str().unwrap().to_owned(),
+                method: method.to_uppercase().parse().unwrap(),
+                path: path.clone(),
+                security: operation["security"].clone(),
+                takes_audio: operation["requestBody"]["content"]["audio/*"].is_object(),
+                takes_csv: operation["requestBody"]["content"]["text/csv"].is_object(),
+                body: example.map_or(Value::Null, |example| example["value"].clone()),
+            });
+        }
+    }
+    operations
+}
+
+/// What became of an exchange, alike for both surfaces.
+pub(super) async fn outcome(
+    world: &World,
+    operation: &Operation,
+    path: &str,
+    authorization: &str,
+) -> String {
+    let header = [("authorization", authorization.as_bytes())];
+    outcome_with(world, operation, path, if authorization.is_empty() { &[] } else { &header }).await
+}
+
+/// The same with any headers.
+pub(super) async fn outcome_with(
+    world: &World,
+    operation: &Operation,
+    path: &str,
+    headers: &[(&str, &[u8])],
+) -> String {
+    let mut headers = headers.to_vec();
+    let body = if operation.takes_audio {
+        std::fs::read(world.folder.path().join("prompt.wav")).unwrap()
+    } else if operation.takes_csv {
+        CSV.to_vec()
+    } else if operation.method == Method::PUT {
+        // Without it, a PUT creates what does not exist.
+        headers.push(("if-match", b"*"));
+        operation.body.to_string().into_bytes()
+    } else if operation.body.is_null() {
+        Vec::new()
+    } else {
+        operation.body.to_string().into_bytes()
+    };
+    let got = world.send(operation.method.clone(), path, &headers, body).await;
+    if operation.is_published() {
+        assert_eq!(got.status, StatusCode::OK, "{} {}", operation.id, got.text);
+        // What is followed is told as events.
+        let followed = got.header("content-type") == Some("text/event-stream");
+        match got.body["statusCode"].as_str().unwrap_or(if followed { "0" } else { "none" }) {
+            "0" | "00000" => "done".to_owned(),
+            "10004" => "lower".to_owned(),
+            "11005" | "12004" => "not found".to_owned(),
+            code if code.len() == 5 && code.starts_with("10") => "refused".to_owned(),
+            "-1" => match got.body["errorCode"].as_str().unwrap() {
+                "10004" => "lower".to_owned(),
+                _ => "refused".to_owned(),
+            },
+            _ => got.text,
+        }
+    } else {
+        match got.status {
+            status if status.is_success() => "done".to_owned(),
+            StatusCode::UNAUTHORIZED => "refused".to_owned(),
+            StatusCode::FORBIDDEN if got.body["code"] == "account_suspended" => {
+                "refused".to_owned()
+            }
+            StatusCode::FORBIDDEN => "lower".to_owned(),
+            StatusCode::NOT_FOUND => "not found".to_owned(),
+            status => format!("{status} {}", got.text),
+        }
+    }
+}

@@ -1,0 +1,88 @@
+//! Every operation of the OpenAPI document, tried with every role. `roles.txt` has the expected results.
+
+use std::collections::BTreeMap;
+
+use yunling_app::auth::Operator;
+use yunling_app::config::documents;
+use yunling_app::provisioning::apply::{Options, apply};
+
+use super::operations::{self, Operation, outcome_with};
+use super::world::{ACCOUNT, APPID, SPEECH, World};
+
+const ROLES: [&str; 6] = ["agent", "analyst", "supervisor", "admin", "owner", "operator"];
+/// The row of an operation that comes before a session.
+const ANYONE: &str = "anyone";
+
+const MORE: &str = r#"
+set: more
+accounts:
+  - sid: abcdefghijklmnopqrstuvwxyz012345
+    users: [{ email: supervisor@example.com, password: "open sesame", role: supervisor }]
+    inbound_numbers:
+      - { number: "01080002000", application: "11111111111111111111111111111111" }
+"#;
+
+/// The allowed roles, by operation.
+fn table() -> BTreeMap<&'static str, Vec<&'static str>> {
+    let rows = include_str!("roles.txt").lines().filter(|line| !line.starts_with('#'));
+    let mut table = BTreeMap::new();
+    for mut words in rows.map(str::split_whitespace) {
+        let id = words.next().unwrap();
+        assert_eq!(table.insert(id, words.collect()), None, "{id} has two rows");
+    }
+    table
+}
+
+/// A path to objects that do not exist: a role must be refused before it learns that.
+fn path(operation: &Operation) -> String {
+    let fill = |part| match part {
+        "{accountSid}" => ACCOUNT,
+        "{applicationSid}" => APPID,
+        // Only the operator may remove these, which is checked after the lookup.
+        "{callerId}" => "01080001001",
+        "{inboundNumber}" => "01080002000",
+        "{email}" => "nobody@example.com",
+        _ if str::starts_with(part, '{') => "9999",
+        _ => part,
+    };
+    operation.path.split('/').map(fill).collect::<Vec<_>>().join("/")
+}
+
+#[tokio::test]
+async fn every_operation_is_open_to_exactly_the_roles_in_its_row() {
+    let world = World::with_people_and(SPEECH).await;
+    let file = documents::read("more.yaml", MORE, world.folder.path(), &|_| None).unwrap();
+    apply(&world.app, &Operator::proven("test"), &[file], Options::default()).await.unwrap();
+    crate::calls::Hub::without_calls(&world.app);
+    let mut sessions = Vec::new();
+    for role in ROLES {
+        sessions.push((role, world.bearer(&format!("{role}@example.com")).await));
+    }
+
+    let (mut table, mut wrong) = (table(), Vec::new());
+    for operation in operations::all() {
+        let id = &operation.id;
+        let Some(allowed) = table.remove(id.as_str()) else {
+            wrong.push(format!("{id} has no row"));
+            continue;
+        };
+        assert_eq!(allowed == [ANYONE], operation.is_before_a_session(), "{id}");
+        if allowed == [ANYONE] {
+            continue;
+        }
+        for (role, session) in &sessions {
+            let mut headers = vec![("authorization", session.as_bytes())];
+            if *role == "operator" && !operation.is_the_operators() {
+                headers.push(("yunling-account", ACCOUNT.as_bytes()));
+            }
+            let found = outcome_with(&world, &operation, &path(&operation), &headers).await;
+            // Operations on the user's own secrets refuse the example's password.
+            let is_signed_out = found == "refused" && !operation.is_a_users();
+            if is_signed_out || (found != "lower") != allowed.contains(role) {
+                wrong.push(format!("{id} as {role}: {found}"));
+            }
+        }
+    }
+    wrong.extend(table.keys().map(|id| format!("{id} is not an operation")));
+    assert!(wrong.is_empty(), "roles.txt does not hold:\n{}", wrong.join("\n"));
+}
