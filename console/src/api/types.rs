@@ -660,6 +660,10 @@ pub struct Batch {
     /// When the last number got its result.
     #[serde(rename = "finishedAt", skip_serializing_if = "Option::is_none")]
     pub finished_at: Option<String>,
+    /// Set while the platform has paused the batch: `speech_unavailable` or `speech_not_set_up`.
+    /// Resume it once the cause is fixed.
+    #[serde(rename = "pauseReason", skip_serializing_if = "Option::is_none")]
+    pub pause_reason: Option<String>,
     /// Results per second over the last minute.
     #[serde(rename = "ratePerS")]
     pub rate_per_s: f64,
@@ -1675,6 +1679,10 @@ pub struct CampaignSummary {
     /// For a recurring campaign, the start of the next run.
     #[serde(rename = "nextRunAt", skip_serializing_if = "Option::is_none")]
     pub next_run_at: Option<String>,
+    /// Set while the platform has paused the campaign: `speech_unavailable` or `speech_not_set_up`.
+    /// Resume it once the cause is fixed.
+    #[serde(rename = "pauseReason", skip_serializing_if = "Option::is_none")]
+    pub pause_reason: Option<String>,
     /// The number of rejected rows.
     pub rejected: u32,
     /// For a run, the recurring campaign that it belongs to.

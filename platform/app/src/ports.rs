@@ -150,6 +150,9 @@ pub enum SynthesisError {
     /// It failed or timed out.
     #[error("{0}")]
     Unavailable(String),
+    /// It wants fewer requests, and may say how many milliseconds to wait.
+    #[error("{0}")]
+    Throttled(String, Option<i64>),
 }
 
 /// The conversations that run on this node. Absent in a process without the `calls` role.

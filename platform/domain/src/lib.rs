@@ -26,6 +26,7 @@ pub mod numbers;
 pub mod parameter;
 pub mod policy;
 pub mod redact;
+pub mod retry_after;
 pub mod sip_trace;
 pub mod speech;
 pub mod stream;

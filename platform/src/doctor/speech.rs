@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use yunling_app::config::settings::Settings;
-use yunling_app::media::speech::decode;
+use yunling_app::media::speech::{decode, test_text};
 use yunling_app::ports::Synthesiser;
 use yunling_domain::Lang;
 
@@ -25,9 +25,9 @@ pub(super) async fn look(settings: &Settings, report: &mut Report) {
         }
     };
     let mut failures = Vec::new();
-    for (lang, text) in [(Lang::Zh, "你好。"), (Lang::En, "Hello.")] {
+    for lang in [Lang::Zh, Lang::En] {
         let began = Instant::now();
-        let audio = match provider.synthesise(text, lang).await {
+        let audio = match provider.synthesise(test_text(lang), lang).await {
             Ok(file) => decode(file).await,
             Err(error) => Err(error),
         };

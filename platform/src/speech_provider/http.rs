@@ -1,16 +1,17 @@
 //! `POST /v1/audio/speech`. The operator sets the address, so the callback guard does not apply.
 
 use anyhow::Context as _;
-use reqwest::{Client, StatusCode};
+use reqwest::{Client, StatusCode, header};
 use serde_json::json;
 use yunling_app::config::settings::Speech;
-use yunling_app::ports::SynthesisError;
+use yunling_app::ports::{Clock as _, SynthesisError};
 use yunling_app::secrets::Plain;
-use yunling_domain::Lang;
+use yunling_domain::{Lang, retry_after};
 
 use super::{EXPLANATION_BYTES, MAX_AUDIO_BYTES, one_line, too_large, unavailable};
+use crate::clock::SystemClock;
 
-/// Statuses that blame the text. Any other failure may pass.
+/// Statuses that blame the request: its text, voice or model. Any other failure may pass.
 const REJECTIONS: [StatusCode; 3] =
     [StatusCode::BAD_REQUEST, StatusCode::PAYLOAD_TOO_LARGE, StatusCode::UNPROCESSABLE_ENTITY];
 
@@ -51,11 +52,16 @@ impl Endpoint {
         let mut response = request.send().await.map_err(failed)?;
         let status = response.status();
         if !status.is_success() {
+            let asked = response.headers().get(header::RETRY_AFTER);
+            let wait_ms =
+                asked.and_then(|value| retry_after::parse(value.to_str().ok()?, SystemClock.now()));
             let body = response.chunk().await.ok().flatten().unwrap_or_default();
             let why =
                 format!("HTTP {status}: {}", one_line(&body[..body.len().min(EXPLANATION_BYTES)]));
             return Err(if REJECTIONS.contains(&status) {
                 SynthesisError::Rejected(why)
+            } else if status == StatusCode::TOO_MANY_REQUESTS || wait_ms.is_some() {
+                SynthesisError::Throttled(why, wait_ms)
             } else {
                 SynthesisError::Unavailable(why)
             });

@@ -59,10 +59,28 @@ pub(crate) async fn change<S: RunState>(
     if to.name() == "running" && row.try_get::<i32>("", "total")? == 0 {
         return Ok(Some(Changed::Empty));
     }
-    let sql = format!("UPDATE {table} SET state = ? WHERE request_id = ? AND state = ?");
+    let sql = format!(
+        "UPDATE {table} SET state = ?, pause_reason = NULL WHERE request_id = ? AND state = ?"
+    );
     let values = vec![to.name().into(), id.as_str().into(), state.name().into()];
     match tx.execute_raw(backend::statement(backend, &sql, values)).await?.rows_affected() {
         0 => Err(StoreError::Conflict(format!("{table} {id} is being changed by another request"))),
         _ => Ok(Some(Changed::Yes)),
     }
+}
+
+/// Stores why the platform has just paused a batch or campaign. The next change of state clears it.
+///
+/// # Errors
+/// The write failed.
+pub async fn set_pause_reason<S: RunState>(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    id: &RequestId,
+    reason: &str,
+) -> Result<(), StoreError> {
+    let sql =
+        format!("UPDATE {} SET pause_reason = ? WHERE request_id = ? AND account = ?", S::TABLE);
+    let values = vec![reason.into(), id.as_str().into(), account.as_str().into()];
+    backend::execute(tx, &sql, values).await.map(drop)
 }

@@ -15,7 +15,6 @@ mod lanes;
 mod probe;
 mod record;
 mod resolver;
-mod retry_after;
 mod schedule;
 mod sender;
 mod wakes;

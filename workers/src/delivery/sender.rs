@@ -15,7 +15,6 @@ use yunling_store::deliveries::platform_side::DeliveryAttempt;
 
 use super::guard::{Forbidden, Guard};
 use super::resolver::GuardedResolver;
-use super::retry_after;
 use super::schedule::Outcome;
 use crate::signature;
 
@@ -227,7 +226,8 @@ async fn read_answer(mut response: Response, attempt: DeliveryAttempt) -> Report
         code => (Outcome::Failed, Some(format!("returned {code}"))),
     };
     let retry_after = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok());
-    let retry_after_ms = retry_after.and_then(|value| retry_after::parse(value, attempt.at));
+    let retry_after_ms =
+        retry_after.and_then(|value| yunling_domain::retry_after::parse(value, attempt.at));
     let head = read_head(&mut response).await;
     Report {
         attempt: DeliveryAttempt {

@@ -4,7 +4,7 @@ mod new;
 
 use leptos::prelude::*;
 
-use super::campaigns::{progress, state_of};
+use super::campaigns::{pause_reason, progress, state_of};
 use crate::api::operations::{cancel_batch, get_batch, list_batches, pause_batch, resume_batch};
 use crate::api::types::{Batch, BatchCounts};
 use crate::lang::t;
@@ -44,12 +44,17 @@ pub fn page() -> AnyView {
 fn columns() -> Vec<Column<Batch>> {
     vec![
         column(t("提交时间", "Submitted"), "num", |one: &Batch| time::when(&one.created_at)),
-        column(t("状态", "Status"), "", |one| state_of(&one.state)),
+        column(t("状态", "Status"), "", state),
         column(t("进度", "Progress"), "", |one| progress(one.total, done(one))),
         column(t("号码", "Numbers"), "num", |one| one.total.into_any()),
         column(t("接听", "Answered"), "num", |one| one.counts.answered.into_any()),
         column(t("请求 ID", "Request ID"), "mono", |one| id(&one.request_id)),
     ]
+}
+
+fn state(one: &Batch) -> AnyView {
+    let reason = pause_reason(one.pause_reason.as_deref());
+    view! { <span class="stack">{state_of(&one.state)}{reason}</span> }.into_any()
 }
 
 fn done(one: &Batch) -> u32 {
@@ -77,7 +82,7 @@ pub fn one(wanted: &str) -> AnyView {
 fn draw(one: Batch) -> AnyView {
     let rate = format!("{:.1}{}", one.rate_per_s, t(" 个/秒", " per second"));
     let known = vec![
-        (t("状态", "Status"), state_of(&one.state)),
+        (t("状态", "Status"), state(&one)),
         (t("号码", "Numbers"), view! { <span class="num">{one.total}</span> }.into_any()),
         (t("重复", "Duplicates"), view! { <span class="num">{one.duplicates}</span> }.into_any()),
         (t("速度", "Rate"), view! { <span class="num">{rate}</span> }.into_any()),

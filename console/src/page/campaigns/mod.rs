@@ -99,8 +99,24 @@ pub fn state_of(state: &str) -> AnyView {
     }
 }
 
-/// The same, with the next time of a recurring one, and of a run the way to its pattern.
+/// Why the platform paused a campaign or a batch, and what to do.
+pub fn pause_reason(reason: Option<&str>) -> Option<AnyView> {
+    let text = match reason? {
+        "speech_not_set_up" => t(
+            "语音合成未配置或配置有误，请联系平台运营方修复后继续",
+            "Text to speech is not set up correctly. Resume once the platform operator has fixed it",
+        ),
+        "speech_unavailable" => {
+            t("语音合成服务不可用，恢复后可继续", "Text to speech is unavailable. Resume once it is back")
+        }
+        other => other,
+    };
+    Some(view! { <small class="soft">{text.to_owned()}</small> }.into_any())
+}
+
+/// A campaign's state, with the next time of a recurring one, and of a run the way to its pattern.
 fn state(one: &CampaignSummary) -> AnyView {
+    let reason = pause_reason(one.pause_reason.as_deref());
     let next = one.next_run_at.as_ref();
     let next = next.map(
         |next| view! { <small class="soft">{t("下次 ", "Next run ")}{time::when(next)}</small> },
@@ -116,7 +132,7 @@ fn state(one: &CampaignSummary) -> AnyView {
         let to = crate::address::href(&format!("/campaigns/{}", part(pattern)));
         view! { <small><a href=to>{t("所属定期任务", "Recurring campaign")}</a></small> }
     });
-    view! { <span class="stack">{state_of(&one.state)}{next}{skipped}{pattern}</span> }.into_any()
+    view! { <span class="stack">{state_of(&one.state)}{reason}{next}{skipped}{pattern}</span> }.into_any()
 }
 
 /// What the numbers of a campaign came to.

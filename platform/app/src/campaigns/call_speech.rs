@@ -4,34 +4,66 @@ use crate::agents::flow_calls::FlowSpec;
 use crate::config::directory::Account;
 use crate::media::speech::{self, Speech, Urgency};
 use crate::requests::cache::request_of;
+use crate::requests::control;
 use crate::{App, AppError};
 use serde::Deserialize;
 use yunling_domain::Lang;
 use yunling_domain::campaign::{CampaignContents, Variables};
 use yunling_domain::contents::{Content, NoticeSpec};
-use yunling_store::RequestKind;
+use yunling_domain::error_code::TEXT_REJECTED;
 use yunling_store::attempts::{AttemptLane, NewAttempt};
 use yunling_store::campaigns::platform_side::briefing;
+use yunling_store::{RequestKind, batches, campaigns};
 
 /// Synthesises a call's texts. If its rows cannot be read the result is empty, and loading the call
 /// reports why.
 ///
+/// Returns `None` if the provider is at fault and the call is one of a batch or campaign. That is
+/// then paused, and the row must be kept.
+///
 /// # Errors
 /// Those of [`speech::before_dialling`].
-pub async fn run(app: &App, row: &NewAttempt) -> Result<Speech, AppError> {
+pub async fn run(app: &App, row: &NewAttempt) -> Result<Option<Speech>, AppError> {
     let Some(account) = app.directory().account(&row.account).cloned() else {
-        return Ok(Speech::default());
+        return Ok(Some(Speech::default()));
     };
     let contents = contents(app, &account, row).await.unwrap_or_default();
     let urgency = if row.lane == AttemptLane::Batch { Urgency::Bulk } else { Urgency::Notice };
-    speech::before_dialling(app, &account, &contents, urgency).await
+    match speech::before_dialling(app, &account, &contents, urgency).await {
+        Err(error) if row.lane == AttemptLane::Batch && error.code != TEXT_REJECTED => {
+            // If this fails, the row's next try repeats it.
+            if let Err(error) = pause(app, row, error.code.name).await {
+                tracing::warn!(%error, request = %row.request_id, "failed to pause a batch or campaign");
+            }
+            Ok(None)
+        }
+        speech => speech.map(Some),
+    }
+}
+
+async fn pause(app: &App, row: &NewAttempt, reason: &'static str) -> Result<(), AppError> {
+    let (account, id, now) = (row.account.clone(), row.request_id.clone(), app.clock().now());
+    let request = (&row.account, &row.request_id);
+    if request_of(app, row).await?.kind == RequestKind::Campaign {
+        control::pause_for(app, request, reason, move |tx| {
+            Box::pin(async move { campaigns::pause(tx, &account, &id, now).await })
+        })
+        .await
+    } else {
+        control::pause_for(app, request, reason, move |tx| {
+            Box::pin(async move { batches::pause(tx, &account, &id).await })
+        })
+        .await
+    }
 }
 
 /// The call's message, or the texts of the flow that it starts in. None if it has no text.
 async fn contents(app: &App, account: &Account, row: &NewAttempt) -> Option<Vec<(Content, Lang)>> {
     let request = request_of(app, row).await.ok()?;
     let of_flow = |name: &str, variables: &Variables| {
-        account.routing.flows.get(name).map(|flow| flow.texts(variables))
+        // Without a provider, a flow plays its fallbacks.
+        let flow = account.routing.flows.get(name).filter(|_| app.settings().speech.has_provider());
+        flow.map(|flow| flow.texts(variables))
     };
     if request.kind == RequestKind::Flow {
         let spec = FlowSpec::deserialize(&request.spec).ok()?;

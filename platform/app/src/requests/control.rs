@@ -2,10 +2,10 @@
 
 use std::pin::Pin;
 
-use yunling_domain::RequestId;
 use yunling_domain::error_code::{CONFLICT, NOT_FOUND};
+use yunling_domain::{AccountId, RequestId};
 use yunling_store::audit::{self, AuditEntry};
-use yunling_store::transition::{Changed, RunState};
+use yunling_store::transition::{self, Changed, RunState};
 use yunling_store::{DatabaseTransaction, Lane, StoreError};
 
 use crate::auth::{Granted, SendNotices};
@@ -52,4 +52,37 @@ pub(crate) async fn apply<S: RunState>(
         }
     };
     Err(AppError::new(code).with_detail(detail))
+}
+
+/// Commits a `pause` that the platform has decided on, with its reason and an audit entry. Nothing
+/// changes unless the batch or campaign is running.
+pub(crate) async fn pause_for<S: RunState>(
+    app: &App,
+    (account, id): (&AccountId, &RequestId),
+    reason: &'static str,
+    pause: impl for<'t> FnOnce(&'t DatabaseTransaction) -> Write<'t, S> + Send + 'static,
+) -> Result<(), AppError> {
+    let entry = AuditEntry {
+        at: app.clock().now(),
+        account: account.clone(),
+        who: "platform".to_owned(),
+        action: format!("{}.pause", S::TABLE),
+        object: format!("{}/{id}", S::TABLE),
+        detail: serde_json::json!({ "reason": reason }),
+    };
+    let request = id.clone();
+    let paused = app.store().writer().write(Lane::Live, move |tx| {
+        Box::pin(async move {
+            let is_paused = pause(tx).await? == Some(Changed::Yes);
+            if is_paused {
+                transition::set_pause_reason::<S>(tx, &entry.account, &request, reason).await?;
+                audit::append(tx, &entry).await?;
+            }
+            Ok(is_paused)
+        })
+    });
+    if paused.await? {
+        tracing::warn!(%account, request = %id, reason, "paused a {}", S::TABLE);
+    }
+    Ok(())
 }

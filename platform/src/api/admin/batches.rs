@@ -30,6 +30,10 @@ struct Batch {
     /// `running`, `paused`, `cancelled` or `finished`. A cancelled batch has ended once `finishedAt` is
     /// set.
     state: String,
+    /// Set while the platform has paused the batch: `speech_unavailable` or `speech_not_set_up`.
+    /// Resume it once the cause is fixed.
+    #[oai(skip_serializing_if_is_none)]
+    pause_reason: Option<String>,
     created_at: String,
     /// When the last number got its result.
     #[oai(skip_serializing_if_is_none)]
@@ -79,6 +83,7 @@ impl From<BatchView> for Batch {
             request_id: batch.request_id.to_string(),
             application: batch.application.to_string(),
             state: batch.state.as_str().to_owned(),
+            pause_reason: batch.pause_reason.clone(),
             created_at: shown(batch.created_at),
             finished_at: batch.finished_at.map(shown),
             total: batch.total,

@@ -7,18 +7,26 @@ use tokio::sync::oneshot::{self, error::TryRecvError};
 use yunling_app::AppError;
 use yunling_app::campaigns::call_speech;
 use yunling_app::media::speech::Speech;
-use yunling_domain::Fault;
 use yunling_domain::contents::SPEECH_RULE;
+use yunling_domain::{Fault, Micros};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
 
 use crate::calls::context::CallContext;
+
+/// How long a row whose batch or campaign was just paused waits for this node to see that.
+const PAUSE_SEEN_MS: i64 = 1_000;
+
+/// The result of [`call_speech::run`].
+type Outcome = Result<Option<Speech>, AppError>;
 
 /// The state of a row's texts. Dropping it cancels their synthesis.
 #[derive(Default)]
 pub(crate) enum Texts {
     #[default]
     Unread,
-    Pending(oneshot::Receiver<Result<Speech, AppError>>),
+    Pending(oneshot::Receiver<Outcome>),
+    /// The provider is at fault. The row is tried again from then on, unless it is still paused.
+    Paused(Micros),
     Ready(Speech),
 }
 
@@ -32,13 +40,18 @@ impl Texts {
         context: &Arc<CallContext>,
         row: &NewAttempt,
     ) -> Result<bool, (&'static str, Fault)> {
-        let may_have_text = matches!(row.lane, AttemptLane::Notice | AttemptLane::Batch);
+        let may_have_text = match row.lane {
+            // A batch can outlast the provider's settings.
+            AttemptLane::Batch => true,
+            AttemptLane::Notice => context.app.settings().speech.has_provider(),
+            AttemptLane::Talk | AttemptLane::Captcha => false,
+        };
+        let now = context.app.clock().now();
         let outcome = match self {
             Self::Ready(_) => return Ok(true),
-            Self::Unread if !may_have_text || !context.app.settings().speech.has_provider() => {
-                return Ok(true);
-            }
-            Self::Unread => self.begin(context, row),
+            Self::Unread if !may_have_text => return Ok(true),
+            Self::Paused(until) if now < *until => None,
+            Self::Unread | Self::Paused(_) => self.begin(context, row),
             Self::Pending(outcome) => match outcome.try_recv() {
                 Ok(outcome) => Some(outcome),
                 Err(TryRecvError::Empty) => None,
@@ -46,16 +59,13 @@ impl Texts {
             },
         };
         let Some(outcome) = outcome else { return Ok(false) };
-        *self = Self::Ready(outcome.map_err(|error| (SPEECH_RULE, error.code.fault))?);
-        Ok(true)
+        let speech = outcome.map_err(|error| (SPEECH_RULE, error.code.fault))?;
+        *self = speech.map_or(Self::Paused(now.plus_ms(PAUSE_SEEN_MS)), Self::Ready);
+        Ok(!self.are_pending())
     }
 
     /// Returns the outcome if it needs no waiting, as for most rows of a batch.
-    fn begin(
-        &mut self,
-        context: &Arc<CallContext>,
-        row: &NewAttempt,
-    ) -> Option<Result<Speech, AppError>> {
+    fn begin(&mut self, context: &Arc<CallContext>, row: &NewAttempt) -> Option<Outcome> {
         let (app, row) = (context.app.clone(), row.clone());
         let mut work = Box::pin(async move { call_speech::run(&app, &row).await });
         if let Some(outcome) = (&mut work).now_or_never() {
@@ -82,13 +92,13 @@ impl Texts {
     }
 
     pub(super) fn are_pending(&self) -> bool {
-        matches!(self, Self::Pending(_))
+        matches!(self, Self::Pending(_) | Self::Paused(_))
     }
 
     pub(super) fn into_speech(self) -> Speech {
         match self {
             Self::Ready(speech) => speech,
-            Self::Unread | Self::Pending(_) => Speech::default(),
+            Self::Unread | Self::Pending(_) | Self::Paused(_) => Speech::default(),
         }
     }
 }

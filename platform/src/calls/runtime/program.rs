@@ -82,7 +82,7 @@ pub(super) async fn load(
         Ok(program) => program.map_err(|rule| NotStarted::Refused(rule, Fault::Client)),
         // The message was changed or unreadable when its texts were synthesised.
         Err(error) if error.code == SPEECH_UNAVAILABLE => {
-            Err(if app.settings().speech.has_provider() {
+            Err(if app.settings().speech.has_provider() || row.lane == AttemptLane::Batch {
                 NotStarted::Retry
             } else {
                 NotStarted::Refused(SPEECH_RULE, Fault::Platform)

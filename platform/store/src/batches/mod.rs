@@ -84,6 +84,8 @@ pub struct Batch {
     pub application: ApplicationId,
     /// How far it is.
     pub state: BatchState,
+    /// Set while the platform has paused it.
+    pub pause_reason: Option<String>,
     /// The line number to be shown, as [`NewAttempt`](crate::attempts::NewAttempt).
     pub from_number: Option<String>,
     /// The pool that chooses a caller ID for each number.
@@ -106,6 +108,7 @@ impl TryFrom<Model> for Batch {
     fn try_from(row: Model) -> Result<Self, StoreError> {
         Ok(Self {
             state: BatchState::parse(&row.state)?,
+            pause_reason: row.pause_reason,
             request_id: RequestId::new(row.request_id),
             account: AccountId::new(row.account),
             application: ApplicationId::new(row.application),

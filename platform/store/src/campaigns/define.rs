@@ -48,6 +48,7 @@ pub(super) fn row(
         application: Set(new.application.to_string()),
         name: Set(new.name.clone()),
         state: Set(state.as_str().to_owned()),
+        pause_reason: Set(None),
         node: Set(String::new()),
         parent: Set(None),
         fires_at: Set(None),

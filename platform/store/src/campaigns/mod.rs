@@ -118,6 +118,8 @@ pub struct Campaign {
     pub name: String,
     /// How far it is.
     pub state: CampaignState,
+    /// Set while the platform has paused it.
+    pub pause_reason: Option<String>,
     /// Of a run: the recurring campaign.
     pub parent: Option<RequestId>,
     /// Of a recurring one: when, as cron writes it, in its default zone.
@@ -184,6 +186,7 @@ impl TryFrom<Model> for Campaign {
         ];
         Ok(Self {
             state: CampaignState::parse(&row.state)?,
+            pause_reason: row.pause_reason,
             id: RequestId::new(row.request_id),
             account: AccountId::new(row.account),
             application: ApplicationId::new(row.application),

@@ -10,6 +10,7 @@ pub(crate) struct Model {
     pub(crate) account: String,
     pub(crate) application: String,
     pub(crate) state: String,
+    pub(crate) pause_reason: Option<String>,
     /// The node that took it in.
     pub(crate) node: String,
     pub(crate) from_number: Option<String>,

@@ -12,6 +12,7 @@ pub(crate) struct Model {
     #[sea_orm(column_type = "Text")]
     pub(crate) name: String,
     pub(crate) state: String,
+    pub(crate) pause_reason: Option<String>,
     /// The node that takes a list in.
     pub(crate) node: String,
     /// Of a run: the recurring campaign.

@@ -103,7 +103,8 @@ class Operations:
         party does, the remaining two stay connected.
 
         An API key requires the `calls:dial` scope. A browser token can cancel its subject's
-        conversations but cannot add parties.
+        conversations but cannot add parties. A user with the role `agent` can act only on their own
+        conversations.
         """
         return self._transport.json(
             "POST",
@@ -3038,7 +3039,7 @@ class Operations:
         """Cancel a queue call
 
         Cancels a queue call that has not been dialled yet. No CDR is written. Requires the `calls:dial`
-        scope.
+        scope. A user with the role `agent` can cancel only the calls that they created.
         """
         return self._transport.json(
             "DELETE",

@@ -486,6 +486,10 @@ class Batch(TypedDict):
     """The estimated end time at the current rate. Absent if the batch is not progressing."""
     finishedAt: NotRequired[str]
     """When the last number got its result."""
+    pauseReason: NotRequired[str]
+    """Set while the platform has paused the batch: `speech_unavailable` or `speech_not_set_up`.
+    Resume it once the cause is fixed.
+    """
     ratePerS: float
     """Results per second over the last minute."""
     requestId: str
@@ -1179,6 +1183,10 @@ class CampaignSummary(TypedDict):
     name: str
     nextRunAt: NotRequired[str]
     """For a recurring campaign, the start of the next run."""
+    pauseReason: NotRequired[str]
+    """Set while the platform has paused the campaign: `speech_unavailable` or `speech_not_set_up`.
+    Resume it once the cause is fixed.
+    """
     rejected: int
     """The number of rejected rows."""
     runOf: NotRequired[str]

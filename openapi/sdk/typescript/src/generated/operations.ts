@@ -95,7 +95,8 @@ export class Operations {
    * party does, the remaining two stay connected.
    *
    * An API key requires the `calls:dial` scope. A browser token can cancel its subject's
-   * conversations but cannot add parties.
+   * conversations but cannot add parties. A user with the role `agent` can act only on their own
+   * conversations.
    */
   actOnConversation(
     applicationSid: string,
@@ -3404,7 +3405,7 @@ export class Operations {
    * Cancel a queue call
    *
    * Cancels a queue call that has not been dialled yet. No CDR is written. Requires the `calls:dial`
-   * scope.
+   * scope. A user with the role `agent` can cancel only the calls that they created.
    */
   cancelQueueCall(
     queueCallId: string,

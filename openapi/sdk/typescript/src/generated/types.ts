@@ -508,6 +508,11 @@ export interface Batch {
   estimatedEndAt?: string;
   /** When the last number got its result. */
   finishedAt?: string;
+  /**
+   * Set while the platform has paused the batch: `speech_unavailable` or `speech_not_set_up`.
+   * Resume it once the cause is fixed.
+   */
+  pauseReason?: string;
   /** Results per second over the last minute. */
   ratePerS: number;
   /** The `requestid` returned when the request was accepted. */
@@ -1222,6 +1227,11 @@ export interface CampaignSummary {
   name: string;
   /** For a recurring campaign, the start of the next run. */
   nextRunAt?: string;
+  /**
+   * Set while the platform has paused the campaign: `speech_unavailable` or `speech_not_set_up`.
+   * Resume it once the cause is fixed.
+   */
+  pauseReason?: string;
   /** The number of rejected rows. */
   rejected: number;
   /** For a run, the recurring campaign that it belongs to. */

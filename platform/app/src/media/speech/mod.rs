@@ -1,6 +1,7 @@
 //! Text to speech: what is sent to the provider, and the audio that calls get back.
 
 mod ahead;
+mod health;
 mod limits;
 mod synthesis;
 #[cfg(test)]
@@ -8,7 +9,7 @@ mod tests;
 
 pub use ahead::keep_prompts_ready;
 pub use limits::Urgency;
-pub use synthesis::{Synthesis, decode};
+pub use synthesis::{Synthesis, decode, test_text};
 
 use crate::auth::{Granted, WriteMedia};
 use crate::config::directory::{Account, Audio};
@@ -21,7 +22,8 @@ use yunling_assets::preview_wav;
 use yunling_domain::campaign::{ContentTemplate, Variables};
 use yunling_domain::contents::Content;
 use yunling_domain::error_code::{
-    BAD_PARAMETER, NOT_FOUND, SPEECH_AT_LIMIT, SPEECH_NOT_SET_UP, SPEECH_UNAVAILABLE, UNSPEAKABLE,
+    BAD_PARAMETER, NOT_FOUND, SPEECH_AT_LIMIT, SPEECH_NOT_SET_UP, SPEECH_UNAVAILABLE,
+    TEXT_REJECTED, UNSPEAKABLE,
 };
 use yunling_domain::{Lang, speech};
 
@@ -86,41 +88,67 @@ pub(crate) fn resolve(
     })
 }
 
-/// Synthesises the texts of a call that is not dialled yet. It waits for the account's limit, and
-/// retries a failing provider for `speech.retry_s`.
+/// Synthesises the texts of a call that is not dialled yet. It waits for the account's limit and
+/// for a provider that throttles, and retries a failing provider for `speech.retry_s`.
 ///
 /// # Errors
-/// `SPEECH_UNAVAILABLE`, `TEXT_REJECTED`, `SPEECH_NOT_SET_UP`.
+/// `TEXT_REJECTED` if the provider speaks other texts. Otherwise the fault is the provider's:
+/// `SPEECH_UNAVAILABLE` or `SPEECH_NOT_SET_UP`.
 pub async fn before_dialling(
     app: &App,
     account: &Arc<Account>,
     contents: &[(Content, Lang)],
     urgency: Urgency,
 ) -> Result<Speech, AppError> {
-    let patience = Duration::from_secs(app.settings().speech.retry_s.into());
-    let (mut pause, mut failing_since) = (FIRST_PAUSE, None);
     let mut speech = Speech::default();
     for (text, lang) in texts(contents) {
-        let audio = loop {
-            let error = match synthesis::audio(app, account, text, lang, urgency).await {
-                Ok(audio) => break audio,
-                Err(error) => error,
-            };
-            if error.code == SPEECH_AT_LIMIT {
-                let wait_s = error.retry_after_s.unwrap_or(1);
-                tokio::time::sleep(Duration::from_secs(wait_s.into())).await;
-                continue;
-            }
-            let failed_for = failing_since.get_or_insert_with(Instant::now).elapsed();
-            if error.code != SPEECH_UNAVAILABLE || failed_for + pause > patience {
-                return Err(error);
-            }
-            tokio::time::sleep(pause).await;
-            pause = (pause * 2).min(LONGEST_PAUSE);
-        };
+        let audio = with_retries(app, account, (text, lang), urgency).await?;
         speech.0.insert((text.to_owned(), lang), audio);
     }
     Ok(speech)
+}
+
+async fn with_retries(
+    app: &App,
+    account: &Arc<Account>,
+    (text, lang): (&str, Lang),
+    urgency: Urgency,
+) -> Result<Audio, AppError> {
+    let retry_for = Duration::from_secs(app.settings().speech.retry_s.into());
+    let (mut pause, mut failing_since, mut provider_works) = (FIRST_PAUSE, None, false);
+    loop {
+        let error = match synthesis::audio(app, account, text, lang, urgency).await {
+            Ok(audio) => return Ok(audio),
+            Err(error) => error,
+        };
+        let asked_wait = error.retry_after_s.map(|seconds| Duration::from_secs(seconds.into()));
+        if error.code == SPEECH_AT_LIMIT {
+            tokio::time::sleep(asked_wait.unwrap_or(pause)).await;
+            continue;
+        }
+        if error.code != SPEECH_UNAVAILABLE {
+            return Err(error);
+        }
+        let since = *failing_since.get_or_insert_with(Instant::now);
+        if let Some(wait) = asked_wait {
+            // A provider that throttles is only slow, as long as some texts get through.
+            if app.synthesis().has_succeeded_since(since) {
+                (failing_since, provider_works) = (None, false);
+            } else if since.elapsed() > retry_for {
+                return Err(error);
+            }
+            tokio::time::sleep(wait).await;
+        } else if provider_works {
+            return Err(AppError::new(TEXT_REJECTED));
+        } else if since.elapsed() + pause > retry_for {
+            // The text gets one more try, because the provider may have recovered just now.
+            synthesis::check_provider(app, account, lang, urgency).await?;
+            provider_works = true;
+        } else {
+            tokio::time::sleep(pause).await;
+            pause = (pause * 2).min(LONGEST_PAUSE);
+        }
+    }
 }
 
 /// Synthesises a text for a caller who is waiting.

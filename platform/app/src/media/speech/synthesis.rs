@@ -1,5 +1,6 @@
 //! Gets one text from the cache or the provider. Calls that need the same text share one request.
 
+use super::health::Health;
 use super::limits::{Limits, Urgency};
 use crate::config::directory::{Account, Audio, MediaCache};
 use crate::config::settings;
@@ -8,8 +9,10 @@ use crate::{App, AppError, background};
 use parking_lot::Mutex;
 use std::collections::HashMap;
 use std::sync::{Arc, OnceLock};
-use std::time::Instant;
+use std::time::Duration;
 use tokio::sync::watch;
+use tokio::time::Instant;
+use tracing::Instrument as _;
 use yunling_assets::{ImportOptions, Level, Warning};
 use yunling_domain::Lang;
 use yunling_domain::error_code::{SPEECH_NOT_SET_UP, SPEECH_UNAVAILABLE, TEXT_REJECTED};
@@ -30,6 +33,7 @@ pub struct Synthesis {
     /// Bounded by the waiting calls: a text leaves the queue with its last one.
     pending: Mutex<HashMap<Arc<str>, watch::Sender<Outcome>>>,
     limits: Limits,
+    health: Mutex<Health>,
 }
 
 impl Synthesis {
@@ -40,6 +44,7 @@ impl Synthesis {
             recent: MediaCache::new(settings.cache_mib / 2),
             pending: Mutex::default(),
             limits: Limits::new(settings.concurrency as usize),
+            health: Mutex::default(),
         }
     }
 
@@ -51,6 +56,84 @@ impl Synthesis {
     fn cached(&self, key: &str) -> Option<Audio> {
         self.prompts.get(key).or_else(|| self.recent.get(key))
     }
+
+    pub(super) fn has_succeeded_since(&self, since: Instant) -> bool {
+        self.health.lock().has_succeeded_since(since)
+    }
+
+    /// Fails with the time to wait while the provider has asked for a pause.
+    fn check_pause(&self) -> Result<(), AppError> {
+        let pause_s = self.health.lock().pause_s(Instant::now());
+        pause_s
+            .map_or(Ok(()), |seconds| Err(AppError::new(SPEECH_UNAVAILABLE).retry_after(seconds)))
+    }
+
+    /// Sends one request.
+    async fn request(&self, script: &str, lang: Lang) -> Result<Audio, AppError> {
+        let provider = self.provider.get().ok_or_else(|| AppError::new(SPEECH_NOT_SET_UP))?;
+        self.check_pause()?;
+        let began = Instant::now();
+        let result = match provider.synthesise(script, lang).await {
+            Ok(file) => decode(file).await,
+            Err(error) => Err(error),
+        };
+        metrics::histogram!("yunling_speech_request_duration_seconds").record(began.elapsed());
+        let error = match result {
+            Ok(audio) => {
+                count("ok");
+                let chars = script.chars().count() as u64;
+                metrics::counter!("yunling_speech_characters_total").increment(chars);
+                self.health.lock().succeeded(Instant::now());
+                return Ok(audio);
+            }
+            Err(error) => error,
+        };
+        tracing::warn!(%error, "text to speech failed");
+        let (outcome, code) = match error {
+            SynthesisError::Rejected(_) => ("rejected", TEXT_REJECTED),
+            SynthesisError::Unavailable(_) => ("failed", SPEECH_UNAVAILABLE),
+            SynthesisError::Throttled(_, wait_ms) => {
+                let wait = wait_ms.map(|ms| Duration::from_millis(ms.unsigned_abs()));
+                self.health.lock().throttled(wait, Instant::now());
+                ("throttled", SPEECH_UNAVAILABLE)
+            }
+        };
+        count(outcome);
+        self.check_pause().and(Err(AppError::new(code)))
+    }
+
+    /// Tells a bad text from a bad provider, which answers an unknown voice or model with the same
+    /// status. The caller holds a slot.
+    async fn check_provider(&self, lang: Lang) -> Result<(), AppError> {
+        match self.request(test_text(lang), lang).await {
+            Err(error) if error.code == TEXT_REJECTED => Err(AppError::new(SPEECH_NOT_SET_UP)
+                .with_detail("the provider rejects every text: ask the platform operator to check speech.model and speech.voice")),
+            checked => checked.map(drop),
+        }
+    }
+}
+
+fn count(outcome: &'static str) {
+    metrics::counter!("yunling_speech_requests_total", "outcome" => outcome).increment(1);
+}
+
+/// A text that every working provider can speak.
+pub const fn test_text(lang: Lang) -> &'static str {
+    match lang {
+        Lang::Zh => "你好。",
+        Lang::En => "Hello.",
+    }
+}
+
+/// Checks that the provider speaks a known text now.
+pub(super) async fn check_provider(
+    app: &App,
+    account: &Account,
+    lang: Lang,
+    urgency: Urgency,
+) -> Result<(), AppError> {
+    let _slot = app.synthesis().limits.slot(account, urgency).await;
+    app.synthesis().check_provider(lang).await
 }
 
 /// One request to the provider.
@@ -133,42 +216,25 @@ impl Job {
 
     async fn synthesise(&self) -> Result<Audio, AppError> {
         let (synthesis, directory) = (self.app.synthesis(), self.app.directory());
-        let provider = synthesis.provider.get().ok_or_else(|| AppError::new(SPEECH_NOT_SET_UP))?;
         let above = directory.above(&self.account.id).map(|above| &**above);
         let payers: Vec<&Account> = std::iter::once(&*self.account).chain(above).collect();
-        let chars = self.script.chars().count();
-        let count = |outcome: &'static str| {
-            metrics::counter!("yunling_speech_requests_total", "outcome" => outcome).increment(1);
-        };
-        let charged =
-            synthesis.limits.charge(&payers, chars as i64, self.urgency, self.app.clock().now());
+        let chars = self.script.chars().count() as i64;
+        let charged = synthesis.limits.charge(&payers, chars, self.urgency, self.app.clock().now());
         charged.inspect_err(|_| count("limited"))?;
-        let began = Instant::now();
-        let result = match provider.synthesise(&self.script, self.lang).await {
-            Ok(file) => decode(file).await,
-            Err(error) => Err(error),
+        let result = async {
+            match synthesis.request(&self.script, self.lang).await {
+                Err(error) if error.code == TEXT_REJECTED => {
+                    synthesis.check_provider(self.lang).await.and(Err(error))
+                }
+                result => result,
+            }
         };
-        metrics::histogram!("yunling_speech_request_duration_seconds").record(began.elapsed());
-        let error = match result {
-            Ok(audio) => {
-                count("ok");
-                metrics::counter!("yunling_speech_characters_total").increment(chars as u64);
-                return Ok(audio);
-            }
-            Err(error) => error,
-        };
-        tracing::warn!(%error, account = %self.account.id, "text to speech failed");
-        Err(AppError::new(match error {
-            SynthesisError::Rejected(_) => {
-                count("rejected");
-                TEXT_REJECTED
-            }
-            SynthesisError::Unavailable(_) => {
-                count("failed");
-                synthesis.limits.refund(&payers, chars as i64);
-                SPEECH_UNAVAILABLE
-            }
-        }))
+        let span = tracing::info_span!("speech", account = %self.account.id);
+        let result = result.instrument(span).await;
+        if result.as_ref().is_err_and(|error| error.code != TEXT_REJECTED) {
+            synthesis.limits.refund(&payers, chars);
+        }
+        result
     }
 }
 

@@ -5,7 +5,6 @@ use crate::fakes::{ACCOUNT, World, tone_wav};
 use crate::ports::{SynthesisError, Synthesiser, Synthesising};
 use parking_lot::Mutex;
 use yunling_domain::AccountId;
-use yunling_domain::error_code::TEXT_REJECTED;
 
 /// Never answers "hang", rejects "reject", and fails the first time on "flaky".
 #[derive(Default)]
@@ -54,7 +53,7 @@ async fn only_a_failure_is_retried() {
     before_dialling(&world.app, &account, &flaky, Urgency::Notice).await.unwrap();
     let error = before_dialling(&world.app, &account, &rejected, Urgency::Notice).await;
     assert_eq!(error.unwrap_err().code, TEXT_REJECTED);
-    assert_eq!(*provider.0.lock(), ["flaky", "flaky", "reject"]);
+    assert_eq!(*provider.0.lock(), ["flaky", "flaky", "reject", test_text(Lang::Zh)]);
 }
 
 #[tokio::test]

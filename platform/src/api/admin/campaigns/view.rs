@@ -23,6 +23,10 @@ pub(super) struct CampaignSummary {
     /// `draft`, `loading`, `running`, `paused`, `cancelled` or `finished`. A cancelled campaign has
     /// ended once `finishedAt` is set.
     state: String,
+    /// Set while the platform has paused the campaign: `speech_unavailable` or `speech_not_set_up`.
+    /// Resume it once the cause is fixed.
+    #[oai(skip_serializing_if_is_none)]
+    pause_reason: Option<String>,
     /// For a run, the recurring campaign that it belongs to.
     #[oai(skip_serializing_if_is_none)]
     run_of: Option<String>,
@@ -105,6 +109,7 @@ impl From<&Progress> for CampaignSummary {
             name: campaign.name.clone(),
             appid: campaign.application.to_string(),
             state: campaign.state.as_str().to_owned(),
+            pause_reason: campaign.pause_reason.clone(),
             run_of: campaign.parent.as_ref().map(ToString::to_string),
             next_run_at: campaign.next_fire_at.filter(|_| comes_round).map(shown),
             skipped_run_at: campaign.skipped_at.map(shown),

@@ -1,11 +1,12 @@
 //! The `Retry-After` header (RFC 9110, section 10.2.3): a number of seconds or an HTTP date.
 
 use chrono::DateTime;
-use yunling_domain::Micros;
+
+use crate::Micros;
 
 /// How long the receiver wants to be left alone, milliseconds from `now`. None where it says
 /// nothing that can be understood; a date that is past asks for nothing.
-pub(crate) fn parse(value: &str, now: Micros) -> Option<i64> {
+pub fn parse(value: &str, now: Micros) -> Option<i64> {
     let value = value.trim();
     if !value.is_empty() && value.bytes().all(|byte| byte.is_ascii_digit()) {
         // More digits than fit are still a request to wait long; the schedule has its own cap.
