@@ -98,6 +98,10 @@ const CHROMIUM: Tool =
 /// For the console's journeys.
 pub(crate) const BROWSER: &[Tool] = &[CHROMIUM, NODE];
 
+/// For PhoneKit's tests with real calls.
+pub(crate) const WEBPHONE: &[Tool] =
+    &[CHROMIUM, NODE, Tool::new("turnserver", &["coturn"], "relays a WebPhone's audio")];
+
 /// For the console where rustup has no standard library for wasm: Debian's compiler with its sources.
 pub(crate) const WASM: &[Tool] = &[Tool::new(
     console::DEBIAN_LINKER,
@@ -120,8 +124,12 @@ const POSTGRES_VERSIONS: &str = "/usr/lib/postgresql";
 const POSTGRES_CLUSTERS: &str = "/etc/postgresql-common/createcluster.conf";
 
 /// Packages that start a service when they are installed, with its name.
-const SERVICES: &[(&str, &str)] =
-    &[("nginx-light", "nginx"), ("kamailio", "kamailio"), ("prometheus", "prometheus")];
+const SERVICES: &[(&str, &str)] = &[
+    ("nginx-light", "nginx"),
+    ("kamailio", "kamailio"),
+    ("prometheus", "prometheus"),
+    ("coturn", "coturn"),
+];
 
 /// Sees to it that `tools` are there: installs what is missing with apt where this user may, else
 /// says what to install.

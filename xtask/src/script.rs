@@ -127,7 +127,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
             "--test-reporter=./xtask/node/reporter.mjs",
             "phonekit/test/e2e/main.mjs",
         ]],
-        tools: provision::BROWSER,
+        tools: provision::WEBPHONE,
         npm: &["phonekit"],
         python: None,
         postgres: false,

@@ -1,9 +1,11 @@
 //! One CTI connection: authentication, then requests, events and heartbeats.
 
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use futures_util::StreamExt;
+use poem::http::StatusCode;
 use poem::web::Data;
 use poem::web::websocket::{Message, WebSocket, WebSocketStream};
 use poem::{IntoResponse, Request, Response, handler};
@@ -24,9 +26,11 @@ use crate::calls::centre::stream::{Subscription, flag};
 use crate::cluster::Cluster;
 use crate::cluster::forward::Outgoing;
 use crate::cluster::relay::Relay;
+use crate::http::Slot;
 
 const AUTH_TIMEOUT: Duration = Duration::from_secs(10);
 const HEARTBEAT: Duration = Duration::from_secs(5);
+const REVOCATION_TIMEOUT: Duration = Duration::from_secs(1);
 const SILENCE: Duration = Duration::from_secs(18);
 const MAX_REQUEST_BYTES: usize = 8 * 1024;
 const MAX_REQUESTS_PER_S: u32 = 20;
@@ -41,8 +45,13 @@ pub(super) fn open(
     endpoint.check_available()?;
     let (endpoint, handshake) = (endpoint.clone(), Handshake::of(&endpoint.app, request));
     let outgoing = Outgoing::like(request);
+    let address = outgoing.from.client.unwrap_or(Ipv4Addr::UNSPECIFIED.into());
+    let slot = endpoint.silent.take(address).ok_or_else(|| {
+        metrics::counter!("yunling_cti_connections_refused_total").increment(1);
+        poem::Error::from_response(StatusCode::TOO_MANY_REQUESTS.into())
+    })?;
     let upgraded = socket.config(limits()).on_upgrade(async move |mut socket| {
-        match Box::pin(authenticate(&mut socket, endpoint, handshake, outgoing)).await {
+        match Box::pin(authenticate(&mut socket, endpoint, handshake, outgoing, slot)).await {
             Some(Opened::Here(mut connection)) => connection.run(&mut socket).await,
             Some(Opened::Elsewhere(cluster, relay)) => {
                 Box::pin(relay.run(&cluster, &mut socket)).await
@@ -130,10 +139,13 @@ async fn authenticate(
     endpoint: Endpoint,
     handshake: Handshake,
     outgoing: Outgoing,
+    slot: Slot,
 ) -> Option<Opened> {
     let address = outgoing.from.client.map(|address| address.to_string()).unwrap_or_default();
     let client = Client { address, user_agent: String::new() };
     let (id, request) = tokio::time::timeout(AUTH_TIMEOUT, receive(socket)).await.ok()??;
+    // From here on, the limits of sign-ins apply.
+    drop(slot);
     let lang = request
         .as_ref()
         .ok()
@@ -226,13 +238,6 @@ impl Connection {
                 Some(Some(cause)) => ("2", cause),
                 Some(None) => ("1", ""),
             };
-        let ice_servers = app.settings().phones.ice_servers.iter().map(|server| {
-            json!({
-                "urls": server.urls,
-                "username": server.username.as_deref().unwrap_or_default(),
-                "credential": server.credential.as_ref().map_or("", |secret| secret.expose()),
-            })
-        });
         self.with_credentials(json!({
             "phoneType": view.sign_in.as_ref().map_or(view.agent.phone, |sign_in| sign_in.phone).code(),
             "workStatus": work_status,
@@ -242,7 +247,6 @@ impl Connection {
             "sipNumber": format!("{number}.{account}"),
             "wsAddr": format!("{base_url}/sip/{application}/{number}/{}", self.page),
             "isSupervisor": flag(agents::is_supervisor(app, agent)),
-            "iceServers": ice_servers.collect::<Vec<_>>(),
             "stream": self.subscription.stream,
             "seq": self.subscription.seq.to_string(),
             "isReplayed": flag(self.subscription.is_replayed),
@@ -251,12 +255,8 @@ impl Connection {
 
     fn with_credentials(&self, mut data: Value) -> Value {
         let (app, agent) = (&self.hub.app, &self.session.agent);
-        data["sipPwd"] = json!(
-            session::sip_passwords(app, &agent.account, &agent.number)
-                .into_iter()
-                .next()
-                .unwrap_or_default()
-        );
+        data["sipPwd"] = json!(self.hub.issue_sip_pwd(&self.session));
+        data["iceServers"] = json!(agents::ice_servers(app, agent));
         data["resumeToken"] = json!(self.session.token(app));
         data
     }
@@ -283,6 +283,9 @@ impl Connection {
                         (second, requests) = (heard_at, 0);
                     }
                     requests += 1;
+                    if Box::pin(self.is_revoked()).await {
+                        return None;
+                    }
                     reply(&id, Box::pin(self.perform(request, requests)).await, self.lang)
                 }
                 () = tokio::time::sleep_until((heard_at + SILENCE).into()) => return None,
@@ -295,12 +298,13 @@ impl Connection {
     async fn heartbeat(&self) -> Option<Message> {
         let app = &self.hub.app;
         self.hub.with_stream(&self.session.agent, |stream| stream.trim(app.clock().now()));
-        let is_revoked = self
-            .session
-            .verify(app)
-            .await
-            .is_err_and(|error| error.code == error_code::SIGN_IN_REFUSED);
-        (!is_revoked).then(|| Message::text(r#"{"type":"ping"}"#))
+        (!self.is_revoked().await).then(|| Message::text(r#"{"type":"ping"}"#))
+    }
+
+    /// An agent in a call must be able to control it while the database hangs.
+    async fn is_revoked(&self) -> bool {
+        let checking = self.session.is_revoked(&self.hub.app);
+        tokio::time::timeout(REVOCATION_TIMEOUT, checking).await.unwrap_or(false)
     }
 
     async fn perform(

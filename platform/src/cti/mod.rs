@@ -19,12 +19,16 @@ use crate::calls::Hub;
 use crate::cluster::Cluster;
 use crate::cluster::forward::Outgoing;
 use crate::cluster::relay::Relay;
+use crate::http::AddressLimit;
 use crate::node::Node;
 
 const SEND_TIMEOUT: Duration = Duration::from_secs(10);
 /// The library's default of 128 KiB would dominate an idle agent's memory.
 const READ_BUFFER_BYTES: usize = 4_096;
 const MAX_FRAME_BYTES: usize = 64 * 1024;
+/// CTI sockets that have not sent `auth` yet. An office behind one address reconnects all at once.
+const MAX_SILENT_PER_ADDRESS: usize = 128;
+const MAX_SILENT: usize = 2_048;
 
 pub(crate) fn mount(routes: Route, node: &Node) -> Route {
     let routes =
@@ -33,7 +37,8 @@ pub(crate) fn mount(routes: Route, node: &Node) -> Route {
     if hub.is_none() && node.cluster.is_none() {
         return routes;
     }
-    let endpoint = Endpoint { app: node.app.clone(), hub, cluster: node.cluster.clone() };
+    let silent = AddressLimit::new(MAX_SILENT_PER_ADDRESS, MAX_SILENT);
+    let endpoint = Endpoint { app: node.app.clone(), hub, cluster: node.cluster.clone(), silent };
     routes
         .at("/cti", get(connection::open).data(endpoint.clone()))
         .at("/sip/:application/:agent/:page", get(sip_socket::open).data(endpoint))
@@ -45,6 +50,8 @@ struct Endpoint {
     app: App,
     hub: Option<Arc<Hub>>,
     cluster: Option<Arc<Cluster>>,
+    /// Counts the sockets that have not sent `auth` yet.
+    silent: AddressLimit,
 }
 
 /// Where an agent's socket is served.

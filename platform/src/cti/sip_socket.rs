@@ -21,7 +21,8 @@ const MAX_QUEUED: usize = 64;
 /// Keeps proxies from closing an idle socket.
 const PING: Duration = Duration::from_secs(20);
 
-/// The socket is open only to a page with a CTI connection, and SIP authenticates it again.
+/// The socket is open only to a page with a CTI connection, and SIP authenticates it again. It
+/// replaces the page's earlier one.
 #[handler]
 pub(super) async fn open(
     socket: WebSocket,
@@ -59,11 +60,12 @@ pub(super) async fn open(
         page.clone(),
     );
     let context = hub.ready().await.or(Err(StatusCode::SERVICE_UNAVAILABLE))?;
-    let moved = hub.with_stream(&agent, |stream| stream.moved.clone());
+    let closed = hub.with_stream(&agent, |stream| {
+        stream.has_page(&name).then(|| stream.replace_sip_socket(&name))
+    });
+    let closed = closed.ok_or(StatusCode::FORBIDDEN)?;
     let is_connected = move || hub.with_stream(&agent, |stream| stream.has_page(&name));
-    let remote = crate::http::client_address(request)
-        .zip(request.remote_addr().as_socket_addr())
-        .filter(|_| is_connected());
+    let remote = crate::http::client_address(request).zip(request.remote_addr().as_socket_addr());
     let remote =
         remote.map(|(ip, peer)| SocketAddr::new(ip, peer.port())).ok_or(StatusCode::FORBIDDEN)?;
     let (sender, mut outgoing) = mpsc::channel(MAX_QUEUED);
@@ -85,7 +87,7 @@ pub(super) async fn open(
                     Ok(Message::Close(_)) | Err(_) => false,
                 },
                 text = outgoing.recv() => send(&mut socket, Message::Text(text?)).await.is_some(),
-                () = moved.cancelled() => false,
+                () = closed.cancelled() => false,
                 _ = ping.tick() => {
                     send(&mut socket, Message::Ping(Vec::new())).await?;
                     // One check may fall into a reconnection.

@@ -13,7 +13,10 @@ use poem::web::{LocalAddr, RemoteAddr};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio::time::{Instant, Sleep, sleep};
+use yunling_app::config::settings::Cidr;
+use yunling_app::config::yaml::Parsed;
 
+use super::address_limit::{AddressLimit, Slot};
 use super::departure::{Client, Clients};
 
 /// Connections at once. Each WebPhone page holds two.
@@ -25,16 +28,20 @@ const BREATH: Duration = Duration::from_millis(100);
 /// or its client takes no answer. Longer than any answer takes.
 const STILL_FOR: Duration = Duration::from_secs(120);
 
-/// An acceptor with a limit.
+/// An acceptor with a limit. One address gets at most half of it, unless it is a trusted proxy.
 pub(super) struct Limited<A> {
     inner: A,
     seats: Arc<Semaphore>,
+    by_address: AddressLimit,
+    proxies: Vec<Parsed<Cidr>>,
     pub(super) clients: Clients,
 }
 
 impl<A> Limited<A> {
-    pub(super) fn new(inner: A, most: usize) -> Self {
-        Self { inner, seats: Arc::new(Semaphore::new(most)), clients: Clients::default() }
+    pub(super) fn new(inner: A, most: usize, proxies: Vec<Parsed<Cidr>>) -> Self {
+        let (seats, by_address) =
+            (Arc::new(Semaphore::new(most)), AddressLimit::new(most.div_ceil(2), most));
+        Self { inner, seats, by_address, proxies, clients: Clients::default() }
     }
 }
 
@@ -50,8 +57,14 @@ impl<A: Acceptor> Acceptor for Limited<A> {
         let seat = seats.acquire_owned().await.map_err(io::Error::other)?;
         match self.inner.accept().await {
             Ok((io, local, remote, scheme)) => {
+                let peer = remote.as_socket_addr().map(|address| address.ip().to_canonical());
+                let peer = peer.filter(|ip| !self.proxies.iter().any(|range| range.contains(*ip)));
+                // The server drops the connection and accepts the next one.
+                let refused = || io::Error::from(io::ErrorKind::QuotaExceeded);
+                let slot =
+                    peer.map(|ip| self.by_address.take(ip).ok_or_else(refused)).transpose()?;
                 let client = remote.as_socket_addr().map(|address| self.clients.enter(*address));
-                Ok((Seated::new(io, seat, client, STILL_FOR), local, remote, scheme))
+                Ok((Seated::new(io, (seat, slot), client, STILL_FOR), local, remote, scheme))
             }
             Err(error) => {
                 tracing::warn!(%error, "failed to accept an HTTP connection");
@@ -68,13 +81,13 @@ pub(super) struct Seated<T> {
     still_for: Duration,
     still: Pin<Box<Sleep>>,
     client: Option<Client>,
-    _seat: OwnedSemaphorePermit,
+    _seat: (OwnedSemaphorePermit, Option<Slot>),
 }
 
 impl<T> Seated<T> {
     fn new(
         inner: T,
-        seat: OwnedSemaphorePermit,
+        seat: (OwnedSemaphorePermit, Option<Slot>),
         client: Option<Client>,
         still_for: Duration,
     ) -> Self {
@@ -147,7 +160,7 @@ mod tests {
     async fn a_connection_waits_until_another_ends() {
         let inner = TcpListener::bind("127.0.0.1:0").into_acceptor().await.unwrap();
         let address = *inner.local_addr()[0].as_socket_addr().unwrap();
-        let mut acceptor = Limited::new(inner, 1);
+        let mut acceptor = Limited::new(inner, 1, Vec::new());
         let _clients = (
             TcpStream::connect(address).await.unwrap(),
             TcpStream::connect(address).await.unwrap(),
@@ -164,11 +177,26 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn only_a_trusted_proxy_may_take_every_connection() {
+        for (proxy, expected) in [("192.0.2.0/24", 2), ("127.0.0.0/8", 4)] {
+            let inner = TcpListener::bind("127.0.0.1:0").into_acceptor().await.unwrap();
+            let address = *inner.local_addr()[0].as_socket_addr().unwrap();
+            let mut acceptor = Limited::new(inner, 4, vec![Parsed(proxy.parse().unwrap())]);
+            let (mut clients, mut accepted) = (Vec::new(), Vec::new());
+            for _ in 0..4 {
+                clients.push(TcpStream::connect(address).await.unwrap());
+                accepted.extend(acceptor.accept().await);
+            }
+            assert_eq!(accepted.len(), expected, "{proxy}");
+        }
+    }
+
+    #[tokio::test]
     async fn a_connection_on_which_nothing_moves_is_ended() {
         let (mut client, server) = duplex(64);
         let seat = Arc::new(Semaphore::new(1)).acquire_owned().await.unwrap();
         let still_for = Duration::from_millis(50);
-        let mut served = Seated::new(server, seat, None, still_for);
+        let mut served = Seated::new(server, (seat, None), None, still_for);
         let (mut byte, mut last) = ([0], Instant::now());
         // Bytes that come now and then keep it open for longer than it may be still.
         for _ in 0..4 {

@@ -2,6 +2,7 @@
 //! interfaces themselves say is in [`crate::api`].
 
 mod acceptor;
+mod address_limit;
 mod client_address;
 mod coding;
 mod console;
@@ -33,6 +34,7 @@ use crate::cluster;
 use crate::cluster::forward::Forwarded;
 use crate::node::Node;
 
+pub(crate) use self::address_limit::{AddressLimit, Slot};
 pub(crate) use self::client_address::client_address;
 pub(crate) use self::coding::takes;
 pub(crate) use self::departure::Departure;
@@ -99,14 +101,14 @@ impl Listener {
             cluster.describe(|profile| profile.operator_token = Some(operator.digest()));
         }
         let endpoint = self.interfaces(routes, node, operator).await;
-        Ok(self.answer(endpoint))
+        Ok(self.answer(node, endpoint))
     }
 
     /// For a node without the `api` role: serves health, metrics and what other nodes forward.
     pub(crate) async fn serve_health(self, node: &Node) -> Server {
         let health = Arc::new(watched(Route::new(), node).with(guard::Guard(node.app.clone())));
         if node.cluster.is_none() {
-            return self.answer(health.boxed());
+            return self.answer(node, health.boxed());
         }
         let (all, app) =
             (self.interfaces(Route::new(), node, OperatorToken::none()).await, node.app.clone());
@@ -117,7 +119,7 @@ impl Listener {
                 if is_forwarded { all.call(request).await } else { health.call(request).await }
             }
         });
-        self.answer(chosen.boxed())
+        self.answer(node, chosen.boxed())
     }
 
     /// Adds everything but the console to the routes, and tells the cluster where it is served.
@@ -140,14 +142,15 @@ impl Listener {
     /// Serves `http.metrics_listen`.
     pub(crate) fn serve_metrics(self, node: &Node) -> Server {
         let routes = with_metrics(with_health(Route::new(), node), node);
-        self.answer(routes.with(guard::Guard(node.app.clone())).boxed())
+        self.answer(node, routes.with(guard::Guard(node.app.clone())).boxed())
     }
 
-    fn answer(self, endpoint: BoxEndpoint<'static, Response>) -> Server {
+    fn answer(self, node: &Node, endpoint: BoxEndpoint<'static, Response>) -> Server {
         let stop = CancellationToken::new();
         let stopped = stop.clone().cancelled_owned();
-        let acceptor =
-            Limited::new(MaybeTls { tcp: self.acceptor, tls: self.tls }, MOST_CONNECTIONS);
+        let proxies = node.app.settings().http.trusted_proxies.clone();
+        let inner = MaybeTls { tcp: self.acceptor, tls: self.tls };
+        let acceptor = Limited::new(inner, MOST_CONNECTIONS, proxies);
         let endpoint = endpoint.data(acceptor.clients.clone());
         let server = poem::Server::new_with_acceptor(acceptor).idle_timeout(IDLE);
         let task =

@@ -2,27 +2,20 @@
 
 #![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
 
-use futures_util::{SinkExt as _, StreamExt as _};
 use reqwest::Method;
-use serde_json::{Value, json};
-use tokio::net::TcpStream;
-use tokio_tungstenite::tungstenite::Message;
-use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
-use tokio_tungstenite::{MaybeTlsStream, WebSocketStream};
+use serde_json::json;
 
 use crate::support::agent::Agent;
 use crate::support::bot::{BOT_HZ, Bot};
-use crate::support::centre::{self, A, B, CUSTOMERS, MUSIC, Seat, conversation, dial};
+use crate::support::centre::{self, A, B, CUSTOMERS, MUSIC, conversation, dial};
 use crate::support::ear::{Ear as _, connected};
 use crate::support::handsets::CALLER_HZ;
 use crate::support::node::Node;
+use crate::support::page::{PASSWORD, Page};
 use crate::support::postgres::Server;
 use crate::support::records::text;
 use crate::support::talks::TalkWorld;
-use crate::support::tenant::APPID;
 use crate::support::{LOOK, PATIENCE};
-
-const PASSWORD: &str = "phone-bar-password";
 
 /// The first node is the account's home. The world's API is the second node's.
 async fn two_nodes(server: &Server) -> (TalkWorld, Node) {
@@ -43,44 +36,6 @@ async fn two_nodes(server: &Server) -> (TalkWorld, Node) {
     let second = talks.world.node.add_second().await;
     talks.world.api = second.api();
     (talks, second)
-}
-
-/// An agent's CTI connection.
-struct Page(WebSocketStream<MaybeTlsStream<TcpStream>>);
-
-impl Page {
-    /// Returns the page and the reply to `auth`, or nothing if the node closes the socket.
-    async fn open(node: &Node, seat: Seat) -> Option<(Self, Value)> {
-        let url = format!("{}/cti", node.url().replacen("http", "ws", 1));
-        let mut request = url.into_client_request().unwrap();
-        request.headers_mut().insert("origin", node.url().parse().unwrap());
-        let mut page = Self(tokio_tungstenite::connect_async(request).await.ok()?.0);
-        let auth = json!({ "appSid": APPID, "agentNo": seat.number, "pwd": PASSWORD, "page": "page-0001" });
-        let reply = page.ask("auth", auth).await?;
-        Some((page, reply))
-    }
-
-    async fn ask(&mut self, op: &str, params: Value) -> Option<Value> {
-        let request = json!({ "id": 1, "op": op, "params": params });
-        self.0.send(Message::text(request.to_string())).await.ok()?;
-        let reply = self.until(|frame| frame["type"] == "reply").await?;
-        assert_eq!(reply["statusCode"], "00000", "{op}: {reply}");
-        Some(reply["data"].clone())
-    }
-
-    /// Nothing if the socket closes first.
-    async fn until(&mut self, is_wanted: impl Fn(&Value) -> bool) -> Option<Value> {
-        loop {
-            let message = tokio::time::timeout(PATIENCE, self.0.next()).await.unwrap()?.ok()?;
-            let frame: Value = serde_json::from_slice(&message.into_data()).unwrap_or_default();
-            if is_wanted(&frame) {
-                return Some(frame);
-            }
-            if frame["type"] == "ping" {
-                self.0.send(Message::text(r#"{"id":2,"op":"ping"}"#)).await.ok()?;
-            }
-        }
-    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -3,6 +3,7 @@
 #![expect(clippy::unwrap_used, reason = "a failed set-up is a failed test")]
 
 use std::process::Command;
+use std::time::Instant;
 
 use reqwest::{Certificate, Client, Upgraded, redirect};
 use serde_json::{Value, json};
@@ -10,6 +11,8 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::UnixDatagram;
 use tokio::time::timeout;
 
+use crate::support::agent::Agent;
+use crate::support::centre::{self, A, call_in};
 use crate::support::handsets::{CALLEE_HZ, CALLER_HZ, Handset};
 use crate::support::nginx::Nginx;
 use crate::support::node::Node;
@@ -18,7 +21,7 @@ use crate::support::process::Process;
 use crate::support::talks::{Talk, TalkWorld};
 use crate::support::tenant::{ACCOUNT, APPID, TOKEN};
 use crate::support::world::World;
-use crate::support::{PATIENCE, batch, command, until};
+use crate::support::{LOOK, PATIENCE, batch, command, until};
 
 const PASSWORD: &str = "a-long-enough-password";
 
@@ -70,6 +73,30 @@ async fn metrics_have_their_own_listener_and_alarm_counters_start_at_zero() {
         assert!(text.contains(series), "{series} in {text}");
     }
     assert_eq!(text.matches("# HELP ").count(), text.matches("# TYPE ").count(), "{text}");
+}
+
+#[tokio::test]
+async fn metrics_show_waiting_callers_and_agents() {
+    let TalkWorld { world, .. } = &centre::start(json!({ "agents": [A.with(json!({}))] })).await;
+    let shows = async |lines: &[&str]| {
+        let deadline = Instant::now() + PATIENCE;
+        loop {
+            let text = world.node.metrics().await;
+            match lines.iter().find(|line| !text.contains(&format!("\nyunling_{line}\n"))) {
+                Some(line) => assert!(Instant::now() < deadline, "no {line} in {text}"),
+                None => return,
+            }
+            tokio::time::sleep(LOOK * 10).await;
+        }
+    };
+    let (_first, (second, _)) = (call_in(world, 0).await, call_in(world, 1).await);
+    shows(&["queue_waiting_callers 2", "queue_unstaffed_callers 2"]).await;
+    assert!(world.node.metric("yunling_queue_longest_wait_seconds").await > 0.0);
+    let (_phone, _agent) = (A.answering_phone(world).await, Agent::login(world, A).await);
+    shows(&["queue_waiting_callers 1", "queue_unstaffed_callers 0", "agents{state=\"talking\"} 1"])
+        .await;
+    second.hang_up().await;
+    shows(&["queue_longest_wait_seconds 0", "queue_visits_total{exit=\"abandoned\"} 1"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

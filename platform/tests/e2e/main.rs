@@ -30,6 +30,7 @@ mod deployment;
 mod doctor;
 mod faults;
 mod first_start;
+mod guards;
 mod inbound;
 mod media_library;
 mod otlp_traces;

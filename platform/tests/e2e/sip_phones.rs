@@ -10,7 +10,7 @@ use crate::support::ear::{Ear, connected};
 use crate::support::handsets::{CALLER_HZ, Handset};
 use crate::support::softphone::Softphone;
 use crate::support::talks::{Talk, TalkWorld};
-use crate::support::tenant::{ACCOUNT, CALLER_ID};
+use crate::support::tenant::CALLER_ID;
 use crate::support::world::World;
 
 /// Agent A has a SIP phone. B has a PSTN phone and is in no queue.
@@ -20,15 +20,8 @@ async fn office(auto_answer: bool) -> TalkWorld {
     centre::start(json!({ "agents": [a, B.with(json!({ "queues": null }))] })).await
 }
 
-/// baresip with the account's sid as its domain, and the node as its outbound proxy.
 async fn baresip(world: &World, transport: &str, answer_mode: &str) -> Softphone {
-    let account = format!(
-        "<sip:{}@{ACCOUNT}>;auth_pass={SIP_PASSWORD};answermode={answer_mode};\
-         outbound=\"sip:{};transport={transport}\"",
-        A.number,
-        world.node.sip()
-    );
-    Softphone::baresip(&account, A.hz).await
+    Softphone::baresip_at(world.node.sip(), (A, SIP_PASSWORD), transport, answer_mode).await
 }
 
 async fn login_when_registered(world: &World) -> Agent<'_> {

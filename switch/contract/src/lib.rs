@@ -29,7 +29,7 @@ pub use peer::{
     Credentials, IdentityHeader, Peer, Refresher, ReliableProvisionals, SessionTimer, SrtpMode,
     TlsTrust, Transport,
 };
-pub use phone::{Binding, DialPhone, PhoneId, WebSocket, WebSocketInput};
+pub use phone::{Binding, DialPhone, PhoneCredential, PhoneId, WebSocket, WebSocketInput};
 pub use prompt::{Prompt, SAMPLE_RATE_HZ};
 pub use recording::{Recording, RecordingId};
 pub use recovery::{DialogOrigin, DialogState, Orphan, ReapOutcome};
@@ -95,6 +95,9 @@ pub trait Engine: Send + Sync + 'static {
     /// Restores the UDP bindings that an earlier process reported.
     fn restore_bindings(&self, _phone: PhoneId, _bindings: Vec<Binding>) {}
 
+    /// Removes the bindings that a phone registered with this [`PhoneCredential::id`].
+    fn revoke_bindings(&self, _phone: &PhoneId, _credential: &str) {}
+
     /// Takes over a SIP WebSocket. Returns `None` if there is no capacity for it.
     fn open_websocket(&self, _socket: WebSocket) -> Option<Box<dyn WebSocketInput>> {
         None
@@ -137,8 +140,8 @@ pub trait EventSink: Send + Sync + 'static {
         false
     }
 
-    /// The passwords that a phone may use now; empty for an unknown phone.
-    fn phone_passwords(&self, _phone: &PhoneId) -> Vec<String> {
+    /// The credentials that a phone may use now; empty for an unknown phone.
+    fn phone_credentials(&self, _phone: &PhoneId) -> Vec<PhoneCredential> {
         Vec::new()
     }
 

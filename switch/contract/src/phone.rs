@@ -14,6 +14,15 @@ pub struct PhoneId {
     pub user: Arc<str>,
 }
 
+/// A password that a phone may use.
+#[derive(Clone)]
+pub struct PhoneCredential {
+    /// Names it in bindings, so that they can be revoked. It is opaque to the engine, and not secret.
+    pub id: String,
+    /// The digest password.
+    pub password: String,
+}
+
 /// One registered contact of a phone.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Binding {
@@ -29,6 +38,9 @@ pub struct Binding {
     pub user_agent: String,
     /// Seconds until it expires.
     pub expires_s: u32,
+    /// The [`PhoneCredential::id`] of its last REGISTER. Empty if schema 32 or older stored it.
+    #[serde(default)]
+    pub credential: String,
 }
 
 /// A call to a registered phone.

@@ -125,8 +125,7 @@ pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Op
     if let Some(identity) = identity.filter(is_phone) {
         let request = route(core, request, source, Purpose::PhoneCall(identity.phone.clone()))?;
         let authenticated = core.registrar.authenticate(&request, &identity, source);
-        match authenticated.and_then(|()| screen(&request, SessionTimer::default(), SrtpMode::Off))
-        {
+        match authenticated.and_then(|_| screen(&request, SessionTimer::default(), SrtpMode::Off)) {
             Ok(()) => offer(core, request, source, Source::Phone(identity.phone)),
             Err(status) => respond(core, &request, source, &status),
         }

@@ -258,6 +258,10 @@ impl Engine for Switch {
         self.core.registrar.restore(&phone, bindings);
     }
 
+    fn revoke_bindings(&self, phone: &PhoneId, credential: &str) {
+        self.core.registrar.revoke(phone, credential);
+    }
+
     fn open_websocket(&self, socket: WebSocket) -> Option<Box<dyn WebSocketInput>> {
         self.core.registrar.open_websocket(socket)
     }

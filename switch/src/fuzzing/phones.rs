@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use yunling_fuzz::Target;
-use yunling_switch_contract::Transport;
+use yunling_switch_contract::{PhoneCredential, Transport};
 
 use super::{LIMITS, SIP_WORDS, assert_well_formed, read, source};
 use crate::phones::{Authenticator, Bindings, Identity};
@@ -37,15 +37,16 @@ fn any_request_of_a_phone_gets_a_well_formed_response() {
         stack::Target { transport: Transport::Udp, address: source(), listener: 0 },
         Instant::now(),
     );
+    let secrets = [PhoneCredential { id: "desk".into(), password: "secret".into() }];
     target.run(|datagram| {
         let request = read(datagram)?.ok()?;
         let refusal = request.uri_of("From").and_then(Identity::parse).map(|identity| {
             Authenticator::new(&[1; 32], false, now)
-                .check(&request, &identity, flow, &["secret".to_owned()], now)
+                .check(&request, &identity, flow, &secrets, now)
                 .unwrap_err()
         });
         let mut bindings = Bindings::new(Duration::from_secs(1));
-        let (Ok(status) | Err(status)) = bindings.register(&request, flow, None, now);
+        let (Ok(status) | Err(status)) = bindings.register(&request, flow, None, "desk", now);
         assert!(
             bindings.report(now).iter().all(|binding| (60..=3_600).contains(&binding.expires_s))
         );

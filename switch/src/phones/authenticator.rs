@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use aws_lc_rs::constant_time::verify_slices_are_equal;
 use aws_lc_rs::hmac;
-use yunling_switch_contract::PhoneId;
+use yunling_switch_contract::{PhoneCredential, PhoneId};
 
 use super::Identity;
 use crate::sip::call::Status;
@@ -60,15 +60,17 @@ impl Authenticator {
         }
     }
 
+    /// Returns the ID of the credential that the request proves.
+    ///
     /// Fails with 401, or with the same 403 for an unknown phone, a wrong password and throttling.
     pub(crate) fn check(
         &mut self,
         request: &Message,
         identity: &Identity,
         source: Target,
-        passwords: &[String],
+        credentials: &[PhoneCredential],
         now: Instant,
-    ) -> Result<(), Status> {
+    ) -> Result<String, Status> {
         let (phone, ip) = (&identity.phone, source.address.ip());
         let mut answers = request.headers("Authorization").filter_map(Authorization::parse);
         let Some(answer) =
@@ -86,18 +88,17 @@ impl Authenticator {
             return Err(Status::new(403));
         }
         let proves = |password: &str| answer.proves(request.cseq_method().as_str(), password);
-        if passwords.is_empty() {
+        if credentials.is_empty() {
             // An unknown phone takes about as long as a known one.
             std::hint::black_box(proves(""));
         }
-        if !passwords.iter().any(|password| proves(password))
-            || !identity.is_named(&answer.username)
-        {
+        let proven = credentials.iter().find(|credential| proves(&credential.password));
+        let Some(proven) = proven.filter(|_| identity.is_named(&answer.username)) else {
             if self.failures.len() < MAX_THROTTLED || self.failures.contains_key(&key) {
                 self.failures.insert(key, forgotten_at);
             }
             return Err(Status::new(403));
-        }
+        };
         let request_hash = self.hasher.hash_one((source.address, request.written(|_| None)));
         if self.is_replay(
             phone,
@@ -106,7 +107,7 @@ impl Authenticator {
         ) {
             return Err(self.challenge(identity, source, true, now));
         }
-        Ok(())
+        Ok(proven.id.clone())
     }
 
     /// Forgets expired nonces and failures.

@@ -27,6 +27,7 @@ pub(crate) struct Contact {
     pub flow: Target,
     pub page: Option<String>,
     user_agent: String,
+    credential: String,
     /// Call-ID and CSeq of its last REGISTER.
     registration: (String, u32),
     expires_at: Instant,
@@ -69,6 +70,7 @@ impl Bindings {
         request: &Message,
         flow: Target,
         page: Option<&str>,
+        credential: &str,
         now: Instant,
     ) -> Result<Status, Status> {
         let is_newer = |contact: &Contact| {
@@ -89,6 +91,7 @@ impl Bindings {
                 flow,
                 page: page.map(str::to_owned),
                 user_agent: user_agent.chars().filter(|c| !c.is_control()).take(128).collect(),
+                credential: credential.to_owned(),
                 registration: (request.call_id().to_owned(), request.cseq()),
                 expires_at: now + self.second * expires_s,
                 kept_alive_at: now,
@@ -115,6 +118,7 @@ impl Bindings {
                 flow,
                 page: None,
                 user_agent: binding.user_agent,
+                credential: binding.credential,
                 registration: (String::new(), 0),
                 expires_at: now + self.second * binding.expires_s.min(MAX_EXPIRES_S),
                 // The NAT mapping has aged during the restart.
@@ -149,6 +153,11 @@ impl Bindings {
         self.contacts.len() < before
     }
 
+    /// Removes the contacts of a credential. Returns whether there were any.
+    pub(super) fn revoke(&mut self, credential: &str) -> bool {
+        self.contacts.extract_if(.., |contact| contact.credential == credential).count() > 0
+    }
+
     /// Adds the contacts that need a keep-alive now to `due`.
     pub(super) fn take_keep_alives(&mut self, due: &mut Vec<Contact>, now: Instant) {
         for contact in &mut self.contacts {
@@ -172,6 +181,7 @@ impl Bindings {
                     .to_owned(),
                 page: contact.page.clone(),
                 user_agent: contact.user_agent.clone(),
+                credential: contact.credential.clone(),
                 expires_s: contact
                     .expires_at
                     .duration_since(now)

@@ -63,22 +63,27 @@ impl Registrar {
         registrar
     }
 
-    /// Checks that a request comes from the phone that it names.
+    /// Checks that a request comes from the phone that it names, and returns its credential's ID.
     pub(crate) fn authenticate(
         &self,
         request: &Message,
         identity: &Identity,
         source: Target,
-    ) -> Result<(), Status> {
-        let passwords = self.sink.phone_passwords(&identity.phone);
-        let checked =
-            self.authenticator.lock().check(request, identity, source, &passwords, Instant::now());
+    ) -> Result<String, Status> {
+        let credentials = self.sink.phone_credentials(&identity.phone);
+        let checked = self.authenticator.lock().check(
+            request,
+            identity,
+            source,
+            &credentials,
+            Instant::now(),
+        );
         match &checked {
-            Ok(()) if !source.is_websocket() => self.stack.vouch(source.address.ip()),
+            Ok(_) if !source.is_websocket() => self.stack.vouch(source.address.ip()),
             Err(Status { code: 403, .. }) => {
                 tracing::debug!(phone = ?identity.phone, from = %source.address, "wrong password");
             }
-            Ok(()) | Err(_) => {}
+            Ok(_) | Err(_) => {}
         }
         checked
     }
@@ -94,7 +99,7 @@ impl Registrar {
         if source.is_websocket() && socket.as_ref().is_none_or(|socket| socket.phone != *phone) {
             return Err(Status::new(403));
         }
-        self.authenticate(request, identity, source)?;
+        let credential = self.authenticate(request, identity, source)?;
         if request.uri_of("To").and_then(Identity::parse).is_none_or(|to| to.phone != *phone) {
             return Err(Status::new(403).because("To and From must name the same phone"));
         }
@@ -104,7 +109,7 @@ impl Registrar {
         let page = socket.as_ref().map(|socket| socket.page.as_str());
         let (mut phones, now) = (self.phones.lock(), Instant::now());
         let bindings = phones.entry(phone.clone()).or_insert_with(|| Bindings::new(self.second));
-        let ok = bindings.register(request, source, page, now)?;
+        let ok = bindings.register(request, source, page, &credential, now)?;
         self.sink.bindings(phone, bindings.report(now));
         Ok(ok)
     }
@@ -122,6 +127,15 @@ impl Registrar {
             }
         }
         self.sink.bindings(phone, bindings.report(now));
+    }
+
+    /// Removes the contacts that were registered with a credential.
+    pub(crate) fn revoke(&self, phone: &PhoneId, credential: &str) {
+        if let Some(bindings) = self.phones.lock().get_mut(phone)
+            && bindings.revoke(credential)
+        {
+            self.sink.bindings(phone, bindings.report(Instant::now()));
+        }
     }
 
     /// The newest reachable contact of a phone that passes the filter.

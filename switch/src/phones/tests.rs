@@ -2,7 +2,7 @@
 
 #![expect(clippy::unwrap_used, reason = "tests may panic")]
 
-use yunling_switch_contract::{Credentials, Transport};
+use yunling_switch_contract::{Credentials, PhoneCredential, Transport};
 
 use super::*;
 use crate::sip::digest::{Attempt, Challenge};
@@ -26,7 +26,8 @@ fn attempt(
              To: <sip:{user}@Acme>\r\nCall-ID: c\r\nCSeq: 1 REGISTER\r\n{headers}\r\n"
         ));
         authenticator.sweep(now);
-        authenticator.check(&request, &identity, source, &["secret".to_owned()], now)
+        let secret = PhoneCredential { id: "desk".into(), password: "secret".into() };
+        authenticator.check(&request, &identity, source, &[secret], now)
     };
     let headers = check("", asked).unwrap_err().headers;
     let challenge = Challenge::strongest(headers.iter().map(|(_, value)| value.as_str())).unwrap();
@@ -36,7 +37,7 @@ fn attempt(
         Attempt { method: "REGISTER", uri: "sip:Acme", nonce_count: 1, cnonce: "c" },
     );
     check(&format!("Authorization: {answer}\r\n"), asked + Duration::from_secs(delay_s))
-        .map_or_else(|status| status.code, |()| 200)
+        .map_or_else(|status| status.code, |_| 200)
 }
 
 #[test]

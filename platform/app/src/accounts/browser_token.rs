@@ -3,10 +3,11 @@
 //! the credential that minted them: revoke that API key, or rotate the account's token.
 
 use crate::auth::{AuthFailure, Dial, Granted, Page, Principal, Scope, Scopes};
+use crate::config::directory::Directory;
 use crate::requests::fields::{bad, number, parameter};
 use crate::requests::idempotency::{Idempotency, Once, Repeatable};
 use crate::{App, AppError};
-use aws_lc_rs::hmac;
+use aws_lc_rs::{digest, hmac};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use serde::{Deserialize, Serialize};
@@ -78,6 +79,23 @@ struct Claims {
     expires_s: i64,
     #[serde(rename = "n", default, skip_serializing_if = "Option::is_none")]
     agent_no: Option<String>,
+    #[serde(rename = "t", default, skip_serializing_if = "Option::is_none")]
+    agent_stamp: Option<String>,
+}
+
+/// Changes with the agent's password, with their user, and when that user is disabled or gains or
+/// loses the right to supervise. One agent's pages can so be cut off without revoking the API key.
+pub(crate) fn agent_stamp(directory: &Directory, account: &AccountId, number: &str) -> String {
+    let own = directory.account(account);
+    let password = own.and_then(|own| own.agent_secrets.get(number)?.password.as_ref());
+    let email = own.and_then(|own| own.routing.agents.get(number)?.user.as_ref());
+    let user = email.and_then(|email| directory.user(account, email)).filter(|user| !user.disabled);
+    let facts = serde_json::json!([
+        password.map(|(_, fingerprint)| fingerprint.as_str()),
+        email,
+        user.map(|user| user.role.supervises()),
+    ]);
+    hex::encode(&digest::digest(&digest::SHA256, facts.to_string().as_bytes()).as_ref()[..8])
 }
 
 /// Mints a token for one application. Nothing is stored of it, but where the request has an
@@ -149,6 +167,10 @@ fn sign(
         user_data: user_data.map(str::to_owned),
         expires_s: expires_at.second(),
         agent_no: wish.agent_no.clone(),
+        agent_stamp: wish
+            .agent_no
+            .as_ref()
+            .map(|number| agent_stamp(&directory, caller.account(), number)),
     };
     let claims = serde_json::to_vec(&claims).map_err(|error| {
         tracing::error!(%error, "failed to serialise a browser token's claims");
@@ -216,6 +238,7 @@ pub fn check(
         caller: claims.caller,
         user_data: claims.user_data,
         agent_no: claims.agent_no,
+        agent_stamp: claims.agent_stamp,
     };
     Ok((principal, page))
 }

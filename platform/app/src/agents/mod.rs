@@ -1,12 +1,15 @@
 //! Agents at work: their sessions, operations and live state, and calls dialled into queues.
 
 pub mod flow_calls;
+mod ice_servers;
 mod operate;
+pub mod phone_credentials;
 pub mod queue_calls;
 pub mod session;
 
 use yunling_domain::error_code;
 
+pub use self::ice_servers::ice_servers;
 pub use self::operate::{
     agent_ref, check_destination, is_supervisor, number_token, operate, operate_as,
     read_number_token, state, wallboard,

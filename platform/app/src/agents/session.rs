@@ -1,6 +1,5 @@
 //! Authenticates agents, and issues their short-lived credentials.
 
-use aws_lc_rs::hmac;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use yunling_domain::centre::operation::Params;
@@ -15,11 +14,9 @@ use crate::{App, AppError};
 const TOKEN_PLACE: &str = "agent session";
 const MAX_ID_BYTES: usize = 64;
 const MAX_SECRET_BYTES: usize = 2_048;
-/// A SIP credential is valid in its period and the next.
-const SIP_PERIOD_S: i64 = 600;
 
 /// An authenticated agent.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Session {
     /// The agent.
     pub agent: AgentRef,
@@ -27,15 +24,28 @@ pub struct Session {
 }
 
 /// What a session rests on. It ends when that is changed or revoked.
-#[derive(Debug, Clone, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 enum Proof {
     Password(String),
+    /// The credential that minted a browser token. Only tokens of schema 32 and older have this form.
     Credential(String),
-    User { email: String, session: String },
+    /// The same, and the agent's [`browser_token::agent_stamp`] at that time.
+    Token {
+        credential: String,
+        stamp: String,
+    },
+    User {
+        email: String,
+        session: String,
+    },
 }
 
 fn refused() -> AppError {
     AppError::new(error_code::SIGN_IN_REFUSED).with_detail("wrong appSid, agentNo or credentials")
+}
+
+fn stamp(app: &App, agent: &AgentRef) -> String {
+    browser_token::agent_stamp(&app.directory(), &agent.account, &agent.number)
 }
 
 /// Checks the parameters of a CTI `auth` request.
@@ -61,11 +71,20 @@ pub async fn authenticate(
         Some(token) if token.starts_with(browser_token::PREFIX) => {
             let (_, page) = browser_token::check(app, &token, agent.account.as_str(), &application)
                 .map_err(|_| refused())?;
-            (page.agent_no == Some(number)).then_some(Proof::Credential(page.credential))
+            let stamp = page.agent_stamp.unwrap_or_else(|| stamp(app, &agent));
+            let proof = Proof::Token { credential: page.credential, stamp };
+            (page.agent_no == Some(number)).then_some(proof)
         }
-        Some(token) => Session::of_token(app, token)
-            .filter(|session| session.agent == agent)
-            .map(|session| session.proof),
+        Some(token) => {
+            Session::of_token(app, token).filter(|session| session.agent == agent).map(|session| {
+                match session.proof {
+                    Proof::Credential(credential) => {
+                        Proof::Token { credential, stamp: stamp(app, &agent) }
+                    }
+                    proof => proof,
+                }
+            })
+        }
         None => {
             let (hash, fingerprint) = account
                 .and_then(|account| account.agent_secrets.get(&number)?.password.clone())
@@ -118,6 +137,20 @@ impl Session {
 
     /// Checks that the agent, the account and the credential are still valid.
     pub async fn verify(&self, app: &App) -> Result<(), AppError> {
+        self.check_configuration(app)?;
+        match &self.proof {
+            Proof::User { session, .. } if !sign_in::is_live(app, session).await? => Err(refused()),
+            _ => Ok(()),
+        }
+    }
+
+    /// Whether it is known to have ended. A database failure revokes nothing.
+    pub async fn is_revoked(&self, app: &App) -> bool {
+        self.verify(app).await.is_err_and(|error| error.code == error_code::SIGN_IN_REFUSED)
+    }
+
+    /// The part of [`Self::verify`] that needs no database.
+    pub(super) fn check_configuration(&self, app: &App) -> Result<(), AppError> {
         let (AgentRef { account, application, number }, directory) = (&self.agent, app.directory());
         let account = directory
             .account(account)
@@ -136,35 +169,15 @@ impl Session {
                 .and_then(|secrets| secrets.password.as_ref())
                 .is_some_and(|(_, current)| current.as_str() == used),
             Proof::Credential(id) => directory.has_credential(&account.id, id),
-            Proof::User { email, session } => {
+            Proof::Token { credential, stamp } => {
+                directory.has_credential(&account.id, credential)
+                    && *stamp == browser_token::agent_stamp(&directory, &account.id, number)
+            }
+            Proof::User { email, .. } => {
                 agent.user.as_ref() == Some(email)
                     && sign_in::entitled(app, &account.id, email).is_some()
-                    && sign_in::is_live(app, session).await?
             }
         };
         if is_valid { Ok(()) } else { Err(refused()) }
     }
-}
-
-/// The passwords that an agent's phones may use now. The first is the current `sipPwd`.
-pub fn sip_passwords(app: &App, account: &AccountId, number: &str) -> Vec<String> {
-    let directory = app.directory();
-    let Some(secrets) = directory
-        .account(account)
-        .filter(|account| !account.suspended)
-        .and_then(|account| account.agent_secrets.get(number))
-    else {
-        return Vec::new();
-    };
-    let key = hmac::Key::new(hmac::HMAC_SHA256, &app.keyring().derive("sip credentials"));
-    let period = app.clock().now().second() / SIP_PERIOD_S;
-    let derived = [period, period - 1].map(|period| {
-        hex::encode(
-            &hmac::sign(&key, format!("{account}/{number}/{period}").as_bytes()).as_ref()[..16],
-        )
-    });
-    derived
-        .into_iter()
-        .chain(secrets.sip_password.as_ref().map(|password| password.expose().to_owned()))
-        .collect()
 }

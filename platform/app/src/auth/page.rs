@@ -18,4 +18,6 @@ pub struct Page {
     pub user_data: Option<String>,
     /// The agent that it may sign in as.
     pub agent_no: Option<String>,
+    /// That agent's stamp when the token was minted.
+    pub agent_stamp: Option<String>,
 }

@@ -3,11 +3,13 @@
 //! An account's state is behind one lock, which is never held across I/O. Changes are stored in
 //! order by the journal.
 
+mod gauges;
 mod inbound;
 pub(super) mod journal;
 mod operations;
 mod outbound;
 mod phones;
+mod revocation;
 mod sip_routing;
 mod start;
 pub(crate) mod stream;
@@ -175,13 +177,17 @@ impl Hub {
                     Some(incoming) = invites.recv() => inbound::receive(&context, *incoming),
                     Ok(()) = changes.changed() => hub.centres().iter().for_each(|account| drop(hub.state(&account.id))),
                     _ = tick.tick() => {
-                        let accounts: Vec<AccountId> = hub.accounts.lock().keys().cloned().collect();
-                        for account in accounts { hub.with(&account, |state, now| hub.expire_outbound(&account, state, now)); }
+                        for account in hub.account_ids() { hub.with(&account, |state, now| hub.expire_outbound(&account, state, now)); }
                     }
                 }
             }
         };
-        tokio::join!(serve, hub.watch_homes(&context));
+        tokio::join!(
+            serve,
+            hub.watch_homes(&context),
+            hub.watch_credentials(&context),
+            hub.export_gauges()
+        );
     }
 
     pub(super) fn incoming(&self, call: Incoming) -> bool {
@@ -219,6 +225,11 @@ impl Hub {
         self.asker.get_or_init(|| yunling_workers::Asker::new(&self.app))
     }
 
+    /// The accounts that have state on this node.
+    fn account_ids(&self) -> Vec<AccountId> {
+        self.accounts.lock().keys().cloned().collect()
+    }
+
     fn state(&self, account: &AccountId) -> Arc<Mutex<AccountState>> {
         Arc::clone(self.accounts.lock().entry(account.clone()).or_default())
     }
@@ -252,7 +263,7 @@ impl Hub {
                         application: event.sign_in.application.clone(),
                         number,
                     };
-                    self.stream(state, &agent).publish_status(self, &agent, &event);
+                    self.stream(state, &agent.number).publish_status(self, &agent, &event);
                 }
                 acd::Effect::Changed { agent, activity, sign_in } => {
                     self.journal.add(account, Entry::Period(agent, activity, sign_in, now))
@@ -265,13 +276,13 @@ impl Hub {
         result
     }
 
-    fn stream<'a>(&self, state: &'a mut AccountState, agent: &AgentRef) -> &'a mut Stream {
-        state.streams.entry(Arc::clone(&agent.number)).or_insert_with(|| Stream::new(&self.app))
+    fn stream<'a>(&self, state: &'a mut AccountState, agent: &Name) -> &'a mut Stream {
+        state.streams.entry(Arc::clone(agent)).or_insert_with(|| Stream::new(&self.app))
     }
 
     /// Uses an agent's stream without touching the ACD.
     pub(crate) fn with_stream<T>(&self, agent: &AgentRef, act: impl FnOnce(&mut Stream) -> T) -> T {
-        act(self.stream(&mut self.state(&agent.account).lock(), agent))
+        act(self.stream(&mut self.state(&agent.account).lock(), &agent.number))
     }
 
     /// Passes a conversation's request to the ACD.

@@ -57,6 +57,9 @@ impl AccountState {
             return;
         }
         self.acd.configure(&routing, now);
+        let removed =
+            self.streams.iter_mut().filter(|(agent, _)| !routing.agents.contains_key(*agent));
+        removed.for_each(|(_, stream)| stream.forget_events());
         for (id, Pending { call, is_dialling }) in &self.outbound {
             if !is_dialling && !self.routing.queues.contains_key(&call.ticket.queue) {
                 self.acd.add_outbound(

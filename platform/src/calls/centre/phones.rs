@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use serde_json::json;
 use yunling_app::AppError;
+use yunling_app::agents::phone_credentials;
 use yunling_app::ports::AgentRef;
 use yunling_domain::centre::acd::AgentView;
 use yunling_domain::centre::operation::Refused;
@@ -65,7 +66,7 @@ impl Hub {
                 .acd
                 .agent(&agent.number)
                 .ok_or_else(|| AppError::new(error_code::SIGN_IN_REFUSED))?;
-            let stream = self.stream(state, agent);
+            let stream = self.stream(state, &agent.number);
             // A conversation that panicked has sent no last event.
             if view.conversation.is_none() {
                 stream.forget_call();
@@ -95,7 +96,7 @@ impl Hub {
     /// Moves a call whose page has gone, and tells the ACD whether any page is left.
     fn change_pages(&self, agent: &AgentRef, change: impl FnOnce(&mut Stream)) {
         self.with(&agent.account, |state, now| {
-            let stream = self.stream(state, agent);
+            let stream = self.stream(state, &agent.number);
             change(stream);
             let newest = stream.attached().next_back().map(str::to_owned);
             if stream.web_leg.as_ref().is_some_and(|leg| !stream.has_page(&leg.page))
@@ -135,9 +136,11 @@ impl Hub {
 
     /// Takes the registrar's report. A WebPhone counts by its page instead.
     pub(crate) fn bindings(&self, phone: &PhoneId, mut bindings: Vec<Binding>) {
+        let credentials = bindings.iter().map(|binding| binding.credential.clone()).collect();
         bindings.retain(|binding| binding.page.is_none());
         let account = AccountId::new(Arc::clone(&phone.account));
         self.with(&account, |state, now| {
+            self.stream(state, &phone.user).access.registered = credentials;
             if bindings.is_empty()
                 && !state.acd.agent(&phone.user).is_some_and(|view| view.is_sip_registered)
             {
@@ -163,11 +166,21 @@ pub(super) async fn restore(
     for (agent, bindings, at) in stored.into_iter().filter(|(agent, ..)| is_wanted(agent)) {
         let age_s = u32::try_from(app.clock().now().ms_since(Micros(at)).max(0) / 1_000)
             .unwrap_or(u32::MAX);
-        let mut bindings: Vec<Binding> = serde_json::from_value(bindings).unwrap_or_default();
-        bindings.retain_mut(|binding| {
+        let stored: Vec<Binding> = serde_json::from_value(bindings).unwrap_or_default();
+        let mut bindings = Vec::new();
+        for mut binding in stored {
             binding.expires_s = binding.expires_s.saturating_sub(age_s);
-            binding.expires_s > 0
-        });
+            if binding.credential.is_empty()
+                && let Some(current) = phone_credentials::sip_password(app, account, &agent)
+            {
+                binding.credential = current.id;
+            }
+            if binding.expires_s > 0
+                && !phone_credentials::is_revoked(app, account, &agent, &binding.credential).await
+            {
+                bindings.push(binding);
+            }
+        }
         if !bindings.is_empty() {
             context.engine.restore_bindings(
                 PhoneId { account: account.as_str().into(), user: agent.into() },

@@ -15,6 +15,7 @@ use yunling_domain::conversation::centre::AgentEvent;
 use yunling_domain::{ConversationId, Micros, error_code};
 use yunling_store::deliveries::{NewDelivery, UrlSource};
 
+use super::revocation::PhoneAccess;
 use crate::calls::Hub;
 use crate::calls::centre::journal::Entry;
 
@@ -98,8 +99,9 @@ pub(crate) struct Stream {
     pub(crate) web_leg: Option<super::phones::WebLeg>,
     /// The conversation, queue and visit that a disposition applies to.
     pub(super) last_visit: Option<(ConversationId, Name, u16)>,
-    /// Cancelled when the agent's pages must reconnect to another node.
-    pub(crate) moved: CancellationToken,
+    /// Each page's SIP socket, oldest first. Cancelling a token closes its socket.
+    sip_sockets: VecDeque<(String, CancellationToken)>,
+    pub(super) access: PhoneAccess,
 }
 
 impl Stream {
@@ -115,6 +117,7 @@ impl Stream {
         resume: Option<(String, u64)>,
         now: Micros,
     ) -> Result<Subscription, AppError> {
+        self.trim(now);
         let replaced = self.connections.iter().position(|connection| connection.page == page);
         if replaced.is_none() && self.connections.len() >= MAX_CONNECTIONS {
             return Err(AppError::new(error_code::TOO_MANY_STREAMS)
@@ -159,7 +162,32 @@ impl Stream {
     /// Closes the pages' sockets. They reconnect to the node that serves the agent then.
     pub(super) fn disconnect_pages(&mut self) {
         self.connections.iter_mut().for_each(|connection| connection.events = None);
-        std::mem::take(&mut self.moved).cancel();
+        self.sip_sockets.drain(..).for_each(|(_, socket)| socket.cancel());
+    }
+
+    /// Closes a page's SIP socket in favour of a new one, and returns what closes that one.
+    pub(crate) fn replace_sip_socket(&mut self, page: &str) -> CancellationToken {
+        let sockets = || self.sip_sockets.iter().map(|(page, _)| page);
+        // A socket outlives its page's CTI connection for a while, in case the page reconnects.
+        let is_full = self.sip_sockets.len() >= MAX_CONNECTIONS;
+        let replaced = sockets()
+            .position(|old| old == page)
+            .or_else(|| sockets().position(|old| is_full && !self.has_page(old)));
+        if let Some((_, socket)) = replaced.and_then(|index| self.sip_sockets.remove(index)) {
+            socket.cancel();
+        }
+        let socket = CancellationToken::new();
+        self.sip_sockets.push_back((page.to_owned(), socket.clone()));
+        socket
+    }
+
+    pub(super) fn is_supervising(&self) -> bool {
+        self.current.contains_key(&Slot::Supervise)
+    }
+
+    /// The next agent with this number must not be able to replay this one's events.
+    pub(super) fn forget_events(&mut self) {
+        self.kept.clear();
     }
 
     pub(crate) fn has_page(&self, page: &str) -> bool {

@@ -7,9 +7,9 @@ use yunling_domain::AccountId;
 
 use parking_lot::RwLock;
 use tokio::sync::mpsc;
+use yunling_app::App;
 use yunling_app::conversations::sip_trace::SipTraces;
-use yunling_app::{App, agents};
-use yunling_switch_contract::{Binding, Incoming, PhoneId, Routed, Unrouted};
+use yunling_switch_contract::{Binding, Incoming, PhoneCredential, PhoneId, Routed, Unrouted};
 use yunling_switch_contract::{
     Event, EventKind, EventSink, Owner, SipTrace, TrunkEvent, TrunkTrace,
 };
@@ -128,12 +128,8 @@ impl EventSink for EventRouter {
             .is_some_and(|hub| hub.app.directory().account(&AccountId::new(account)).is_some())
     }
 
-    fn phone_passwords(&self, phone: &PhoneId) -> Vec<String> {
-        let account = AccountId::new(Arc::clone(&phone.account));
-        self.hub
-            .get()
-            .map(|hub| agents::session::sip_passwords(&hub.app, &account, &phone.user))
-            .unwrap_or_default()
+    fn phone_credentials(&self, phone: &PhoneId) -> Vec<PhoneCredential> {
+        self.hub.get().map(|hub| hub.phone_credentials(phone)).unwrap_or_default()
     }
 
     fn bindings(&self, phone: &PhoneId, bindings: Vec<Binding>) {

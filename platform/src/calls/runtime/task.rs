@@ -328,6 +328,10 @@ impl<'a> Task<'a> {
                 {
                     self.leg_mut(party).writer.confirmed(*key);
                 }
+                if let EventBody::QueueLeft { exit, .. } = &body {
+                    metrics::counter!("yunling_queue_visits_total", "exit" => exit.name())
+                        .increment(1);
+                }
                 self.emit(at, party, body);
             }
             Output::Added(party) => {

@@ -16,6 +16,8 @@ pub(crate) struct Api {
     client: reqwest::Client,
     account: String,
     password: String,
+    /// A user's access token, which is sent instead.
+    session: Option<String>,
 }
 
 /// An answer, whatever it says.
@@ -50,12 +52,22 @@ impl Api {
             client: reqwest::Client::builder().no_proxy().build().unwrap(),
             account: ACCOUNT.to_owned(),
             password: TOKEN.to_owned(),
+            session: None,
         }
     }
 
     /// The same for another account.
     pub(crate) fn of_account(&self, account: &str, token: &str) -> Self {
         Self { account: account.to_owned(), password: token.to_owned(), ..self.clone() }
+    }
+
+    /// Signs a console user in.
+    pub(crate) async fn of_user(&self, email: &str, password: &str) -> Self {
+        let request = self.client.post(format!("{}/api/v1/sessions", self.base));
+        let response = request.json(&json!({ "email": email, "password": password })).send().await;
+        let reply = Reply::of(response.unwrap()).await.unwrap();
+        assert_eq!(reply.status, 201, "{reply:?}");
+        Self { session: reply.body["accessToken"].as_str().map(str::to_owned), ..self.clone() }
     }
 
     /// Any request; `path` begins with `/`. Fails where nobody answers at all.
@@ -66,9 +78,11 @@ impl Api {
         body: Option<&Value>,
         headers: &[(&str, &str)],
     ) -> Result<Reply, reqwest::Error> {
-        let url = format!("{}{path}", self.base);
-        let mut request =
-            self.client.request(method, url).basic_auth(&self.account, Some(&self.password));
+        let request = self.client.request(method, format!("{}{path}", self.base));
+        let mut request = match &self.session {
+            Some(token) => request.bearer_auth(token),
+            None => request.basic_auth(&self.account, Some(&self.password)),
+        };
         for (name, value) in headers {
             request = request.header(*name, *value);
         }

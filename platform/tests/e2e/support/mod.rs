@@ -32,6 +32,7 @@ pub(crate) mod media;
 pub(crate) mod nginx;
 pub(crate) mod node;
 pub(crate) mod operator;
+pub(crate) mod page;
 pub(crate) mod phones;
 pub(crate) mod postgres;
 pub(crate) mod process;

@@ -21,7 +21,7 @@ const FRAME_BYTES: usize = 320;
 
 /// A running softphone; killed when dropped.
 pub(crate) struct Softphone {
-    _process: Process,
+    process: Process,
     control: Control,
     folder: TempDir,
     ports: Ports,
@@ -58,7 +58,7 @@ impl Softphone {
             stream.is_some()
         })
         .await;
-        Self { _process: process, control: Control::Baresip(stream.unwrap()), folder, ports }
+        Self { process, control: Control::Baresip(stream.unwrap()), folder, ports }
     }
 
     /// Starts Twinkle, which registers as `AGENT.ACCOUNT` with the node's address as its domain.
@@ -89,7 +89,27 @@ impl Softphone {
         let mut command = Command::new("twinkle-console");
         command.env("HOME", path).current_dir(path).stdin(input);
         let process = Process::spawn("twinkle", &mut command, &path.join("output"));
-        Self { _process: process, control: Control::Twinkle(control), folder, ports }
+        Self { process, control: Control::Twinkle(control), folder, ports }
+    }
+
+    /// Starts baresip with the account's sid as its domain, and the node as its outbound proxy.
+    pub(crate) async fn baresip_at(
+        node: SocketAddr,
+        (seat, password): (Seat, &str),
+        transport: &str,
+        answer_mode: &str,
+    ) -> Self {
+        let account = format!(
+            "<sip:{}@{ACCOUNT}>;auth_pass={password};answermode={answer_mode};\
+             outbound=\"sip:{node};transport={transport}\"",
+            seat.number
+        );
+        Self::baresip(&account, seat.hz).await
+    }
+
+    /// What it has printed.
+    pub(crate) fn output(&self) -> String {
+        self.process.output()
     }
 
     /// Its SIP port.

@@ -10,8 +10,8 @@ use tokio::sync::Notify;
 use yunling_switch::{FloodLimits, MediaConfig, SipListen, Switch, SwitchConfig, Timers};
 use yunling_switch_contract::{
     Accept, Binding, Codec, Command, Credentials, Dial, DialogState, Engine, Event, EventKind,
-    EventSink, HangUpWhy, Incoming, LegId, Owner, Peer, PhoneId, Play, PlayId, PlayItem, PlayMode,
-    Prompt, SipTrace, Source, Transport, TrunkEvent,
+    EventSink, HangUpWhy, Incoming, LegId, Owner, Peer, PhoneCredential, PhoneId, Play, PlayId,
+    PlayItem, PlayMode, Prompt, SipTrace, Source, Transport, TrunkEvent,
 };
 
 /// How long a test waits for something that must come.
@@ -35,9 +35,11 @@ impl EventSink for Events {
         account == "Acme"
     }
 
-    fn phone_passwords(&self, phone: &PhoneId) -> Vec<String> {
+    fn phone_credentials(&self, phone: &PhoneId) -> Vec<PhoneCredential> {
         if self.is_account(&phone.account) {
-            vec!["other".into(), "secret".into()]
+            ["other", "secret"]
+                .map(|it| PhoneCredential { id: it.into(), password: it.into() })
+                .into()
         } else {
             Vec::new()
         }

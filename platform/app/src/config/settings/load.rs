@@ -90,6 +90,9 @@ impl Settings {
             let (key, problem) = problem;
             return Some((field("telemetry", key), problem));
         }
+        if let Some(found) = self.phones.impossible() {
+            return Some(found);
+        }
         if let Some((key, problem)) = self.speech.impossible() {
             return Some((field("speech", key), problem));
         }

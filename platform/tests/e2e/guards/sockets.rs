@@ -1,0 +1,50 @@
+//! One client cannot take a node's connections.
+
+use serde_json::json;
+use tokio_tungstenite::tungstenite::Error;
+
+use crate::support::centre::{self, A};
+use crate::support::page::{PASSWORD, Page};
+use crate::support::records::text;
+use crate::support::talks::TalkWorld;
+
+async fn office() -> TalkWorld {
+    centre::start(json!({ "agents": [A.with(json!({ "password": PASSWORD }))] })).await
+}
+
+#[tokio::test]
+async fn an_address_holds_few_sockets_that_have_not_authenticated() {
+    let TalkWorld { world, .. } = &office().await;
+    let (mut page, _) = Page::open(&world.node, A).await.unwrap();
+    let mut silent = Vec::new();
+    let refusal = loop {
+        match Page::connect(&world.node, "/cti").await {
+            Ok(socket) => silent.push(socket),
+            Err(error) => break *error,
+        }
+        assert!(silent.len() < 300, "no socket was refused");
+    };
+    assert!(matches!(&refusal, Error::Http(reply) if reply.status() == 429), "{refusal}");
+    assert!(silent.len() >= 128, "an authenticated socket does not count");
+    page.ask("ping", json!({})).await.unwrap();
+    assert_eq!(world.api.get("/api/v1/wallboard").await.status, 200);
+
+    let mut last = silent.pop().unwrap();
+    last.ask("auth", Page::auth(A, &json!({ "pwd": PASSWORD }))).await.unwrap();
+    Page::connect(&world.node, "/cti").await.expect("its slot is free again");
+}
+
+#[tokio::test]
+async fn a_new_sip_socket_replaces_the_pages_old_one() {
+    let TalkWorld { world, .. } = &office().await;
+    let (mut page, state) = Page::open(&world.node, A).await.unwrap();
+    let address = text(&state, "wsAddr");
+    let path = &address[address.find("/sip/").unwrap()..];
+    let mut old = Page::connect(&world.node, path).await.unwrap();
+    let mut new = Page::connect(&world.node, path).await.unwrap();
+    tokio::select! {
+        _ = old.until(|_| false) => {}
+        _ = new.until(|_| false) => panic!("the new socket was closed"),
+        _ = page.until(|_| false) => panic!("the CTI socket was closed"),
+    }
+}
