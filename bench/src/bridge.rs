@@ -217,6 +217,8 @@ impl Bridge {
                     to: format!("138{number:08}"),
                     from: "01080001001".into(),
                     codecs: vec![Codec::Pcma, Codec::Pcmu],
+                    max_forwards: yunling_switch_contract::MAX_FORWARDS,
+                    port: None,
                 })));
             }
         }

@@ -42,9 +42,9 @@ const SIP_AVAILABLE: Duration = Duration::from_secs(5);
 const CONFIG_LOOK: Duration = Duration::from_secs(1);
 /// How often figures that nobody fetched are folded together.
 const METRICS_UPKEEP: Duration = Duration::from_secs(5);
-/// How long a callee's answer waits to be stored before it is acknowledged all the same: a busy
-/// database must not hold up a conversation, and the callee repeats its answer after 500 ms.
-const ACKNOWLEDGE: Duration = Duration::from_millis(400);
+/// When the engine sends an ACK by itself. The conversation asks for it sooner, once the answer is
+/// in the database or in a local file, unless the disk hangs.
+const ACKNOWLEDGE: Duration = Duration::from_secs(2);
 /// Commands that may wait for the engine.
 const COMMAND_QUEUE: usize = 8_192;
 

@@ -13,6 +13,9 @@ const MICROS_PER_S: i64 = 1_000_000;
 /// rate in any second.
 const BURST_DIVISOR: u32 = 10;
 
+/// How far the INVITEs that wait to be sent may run behind before new calls wait too.
+const SEND_BACKLOG_MS: i64 = 250;
+
 /// What an account or a trunk may have; absent: without limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Limits {
@@ -56,6 +59,8 @@ pub struct Gauge {
     /// When a bucket that holds one second's share would be full again (the generic cell rate
     /// algorithm of ITU-T I.371: a token bucket kept as one instant).
     full_at: Micros,
+    /// The same for the INVITEs, which leave after a commit that may be slow.
+    sent_full_at: Micros,
 }
 
 impl Gauge {
@@ -66,7 +71,7 @@ impl Gauge {
 
     /// A gauge that is rebuilt from the calls that are already up.
     pub fn with_in_use(limits: Limits, in_use: u32) -> Self {
-        Self { limits, in_use, full_at: Micros(i64::MIN) }
+        Self { limits, in_use, full_at: Micros(i64::MIN), sent_full_at: Micros(i64::MIN) }
     }
 
     /// Calls that hold a permit.
@@ -96,7 +101,7 @@ impl Gauge {
             None => Ok(()),
             Some(0) => Err(Wait::ForRelease),
             Some(cps) => {
-                let from = self.next_at(cps);
+                let from = next_at(self.full_at, cps);
                 if now >= from { Ok(()) } else { Err(Wait::Until(from)) }
             }
         }
@@ -125,11 +130,28 @@ impl Gauge {
         }
     }
 
-    /// From when on the bucket holds a token.
-    fn next_at(&self, cps: u32) -> Micros {
-        let burst = i64::from((cps / BURST_DIVISOR).max(1));
-        Micros(self.full_at.0.saturating_sub((burst - 1) * interval_us(cps)))
+    /// The earliest time at which the INVITE of a call with a permit keeps to the rate.
+    pub fn send_at(&self, now: Micros) -> Micros {
+        match self.limits.max_cps {
+            Some(cps @ 1..) => next_at(self.sent_full_at, cps).max(now),
+            _ => now,
+        }
     }
+
+    /// Counts an INVITE that leaves `at`, as if `nodes` nodes each sent one then.
+    pub fn count_send(&mut self, at: Micros, nodes: u32) {
+        if let Some(cps @ 1..) = self.limits.max_cps {
+            let base = self.sent_full_at.max(at);
+            self.sent_full_at = Micros(base.0.saturating_add(interval_us(cps) * i64::from(nodes)));
+            self.full_at = self.full_at.max(self.sent_full_at.plus_ms(-SEND_BACKLOG_MS));
+        }
+    }
+}
+
+/// From when on a bucket holds a token.
+fn next_at(full_at: Micros, cps: u32) -> Micros {
+    let burst = i64::from((cps / BURST_DIVISOR).max(1));
+    Micros(full_at.0.saturating_sub((burst - 1) * interval_us(cps)))
 }
 
 /// Microseconds between calls at a rate, rounded up so that the rate is never exceeded.

@@ -81,6 +81,7 @@ impl Calls {
             app: app.clone(),
             admission: Arc::clone(&admission),
             monitor: monitor.clone(),
+            engine: Arc::clone(&engine),
         };
         let conversations = Arc::new(runtime::ConversationRegistry::new(gate.clone()));
         app.set_conversations(Arc::clone(&conversations) as _);

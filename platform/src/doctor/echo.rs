@@ -117,6 +117,8 @@ async fn speak(engine: &mut Throwaway, to: SocketAddr) -> anyhow::Result<MediaFi
         to: LISTENER.to_owned(),
         from: "10000".to_owned(),
         codecs: vec![Codec::Pcma],
+        max_forwards: yunling_switch_contract::MAX_FORWARDS,
+        port: None,
     };
     engine.switch.send(Command::Dial(Box::new(dial)))?;
     let until = Instant::now() + PATIENCE;

@@ -164,7 +164,14 @@ pub struct Dial {
     pub from: String,
     /// Codecs to offer, in order of preference; not empty.
     pub codecs: Vec<Codec>,
+    /// Max-Forwards: one less than that of the INVITE that caused this leg (RFC 7332).
+    pub max_forwards: u8,
+    /// Without a reservation, the leg fails if no port pair is free.
+    pub port: Option<crate::PortReservation>,
 }
+
+/// Max-Forwards of a request that no other request has caused (RFC 3261 §8.1.1.6).
+pub const MAX_FORWARDS: u8 = 70;
 
 /// Names a play within its leg.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, PartialOrd, Ord)]

@@ -34,6 +34,8 @@ pub struct Incoming {
     pub remote_party_user: Option<String>,
     /// Whether the caller asked for the number to be withheld.
     pub is_private: bool,
+    /// Its Max-Forwards, from 1 to [`crate::MAX_FORWARDS`].
+    pub max_forwards: u8,
     /// The dialog that an answer will confirm. The platform stores it before it answers.
     pub dialog: DialogState,
 }

@@ -13,6 +13,7 @@ mod event;
 mod incoming;
 mod peer;
 mod phone;
+mod port;
 mod prompt;
 mod recording;
 mod recovery;
@@ -22,7 +23,9 @@ mod trace;
 mod trunk;
 
 pub use codec::{Codec, UnknownCodec};
-pub use command::{Command, Dial, HangUpWhy, KeySource, Play, PlayId, PlayItem, PlayMode};
+pub use command::{
+    Command, Dial, HangUpWhy, KeySource, MAX_FORWARDS, Play, PlayId, PlayItem, PlayMode,
+};
 pub use event::{Event, EventKind, Media, MediaFigures, PlayEnd};
 pub use incoming::{Accept, Incoming, IncomingId, Purpose, Routed, Source, Unrouted};
 pub use peer::{
@@ -30,6 +33,7 @@ pub use peer::{
     TlsTrust, Transport,
 };
 pub use phone::{Binding, DialPhone, PhoneCredential, PhoneId, WebSocket, WebSocketInput};
+pub use port::PortReservation;
 pub use prompt::{Prompt, SAMPLE_RATE_HZ};
 pub use recording::{Recording, RecordingId};
 pub use recovery::{DialogOrigin, DialogState, Orphan, ReapOutcome};
@@ -85,6 +89,11 @@ pub trait Engine: Send + Sync + 'static {
     /// Says which trunks to keep up. Replaces what was said before: a trunk that is as it was goes
     /// on undisturbed, one that is gone is unregistered. Calls are not touched.
     fn keep_trunks(&self, trunks: Vec<TrunkPlan>);
+
+    /// Reserves a port pair for a [`Dial`], if `spare_percent` of all pairs stay free besides.
+    fn reserve_port(&self, _spare_percent: u32) -> Option<PortReservation> {
+        Some(PortReservation::new(()))
+    }
 
     /// Refuses an INVITE with a status from 400 to 699.
     fn refuse(&self, _incoming: IncomingId, _code: u16) {}

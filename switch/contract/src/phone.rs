@@ -58,6 +58,8 @@ pub struct DialPhone {
     pub from: String,
     /// Whether to send `Call-Info: <…>;answer-after=0`.
     pub auto_answer: bool,
+    /// As [`crate::Dial::max_forwards`].
+    pub max_forwards: u8,
 }
 
 /// A SIP WebSocket (RFC 7118) that the HTTP server has accepted.

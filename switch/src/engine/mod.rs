@@ -24,8 +24,8 @@ use std::time::Duration;
 
 use tokio::sync::mpsc;
 use yunling_switch_contract::{
-    Binding, Command, Engine, EventSink, IncomingId, Overloaded, Peer, PhoneId, Transport,
-    TrunkPlan, WebSocket, WebSocketInput,
+    Binding, Command, Engine, EventSink, IncomingId, Overloaded, Peer, PhoneId, PortReservation,
+    Transport, TrunkPlan, WebSocket, WebSocketInput,
 };
 
 use crate::config::{StartError, SwitchConfig, TlsIdentity};
@@ -244,6 +244,10 @@ impl Engine for Switch {
         self.core.sources.set(&trunks);
         self.core.has_trunks.store(true, Ordering::Release);
         self.core.trunks.keep(trunks);
+    }
+
+    fn reserve_port(&self, spare_percent: u32) -> Option<PortReservation> {
+        self.core.media.reserve_port(spare_percent)
     }
 
     fn refuse(&self, incoming: IncomingId, code: u16) {

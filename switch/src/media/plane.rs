@@ -11,14 +11,14 @@ use std::time::{Duration, Instant};
 use nix::sys::eventfd::{EfdFlags, EventFd};
 use parking_lot::Mutex;
 use tokio::sync::mpsc;
-use yunling_switch_contract::{EventSink, LegId, Owner, Recording, RecordingId};
+use yunling_switch_contract::{EventSink, LegId, Owner, PortReservation, Recording, RecordingId};
 
 use super::events::LegEvents;
 use super::handle::{Command, Ending, LegKey, Life, ShardLink};
 use super::homes::Homes;
 use super::leg::Leg;
 use super::poll::Poll;
-use super::ports::{PortLease, PortPool};
+use super::ports::{self, PortLease, PortPool};
 use super::shard::Shard;
 use super::socket::LegSockets;
 use super::{MediaConfig, MediaLeg};
@@ -107,15 +107,30 @@ impl MediaPlane {
         Ok(())
     }
 
+    /// See [`yunling_switch_contract::Engine::reserve_port`].
+    pub(crate) fn reserve_port(&self, spare_percent: u32) -> Option<PortReservation> {
+        ports::reserve(&self.ports, spare_percent, Instant::now())
+    }
+
+    #[cfg(test)]
+    pub(crate) fn open(&self, leg: LegId, owner: Owner) -> Result<MediaLeg, NoPorts> {
+        self.open_with(leg, owner, None)
+    }
+
     /// Opens a leg: binds a port pair and hands it to its owner's shard, or the one with the fewest
     /// legs. Nothing is sent before [`MediaLeg::connect`], and what arrives is thrown away.
     ///
     /// # Errors
     /// See [`NoPorts`].
-    pub(crate) fn open(&self, leg: LegId, owner: Owner) -> Result<MediaLeg, NoPorts> {
+    pub(crate) fn open_with(
+        &self,
+        leg: LegId,
+        owner: Owner,
+        reservation: Option<PortReservation>,
+    ) -> Result<MediaLeg, NoPorts> {
         let home = self.homes.settle(owner, || self.freest()).ok_or(NoPorts::Stopped)?;
         let shard = &self.shards[home.shard()];
-        let sockets = self.bind()?;
+        let sockets = self.bind(reservation)?;
         let local = SocketAddr::new(self.config.advertised, sockets.port());
         let key = LegKey(self.next_key.fetch_add(1, Ordering::Relaxed));
         let life = Arc::new(Life::default());
@@ -157,10 +172,11 @@ impl MediaPlane {
     }
 
     /// A bound pair from the pool. Ports that another process holds are put back and passed over.
-    fn bind(&self) -> Result<LegSockets, NoPorts> {
+    fn bind(&self, reservation: Option<PortReservation>) -> Result<LegSockets, NoPorts> {
+        let take = if reservation.is_some() { PortLease::take_reserved } else { PortLease::take };
         let mut last_failure = None;
         for _ in 0..BIND_ATTEMPTS {
-            let Some(lease) = PortLease::take(&self.ports, Instant::now()) else {
+            let Some(lease) = take(&self.ports, Instant::now()) else {
                 break;
             };
             match LegSockets::bind(self.config.address, lease) {

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
+use yunling_switch_contract::PortReservation;
 
 /// The free pairs, in the order in which they will be used: a pair that comes back goes to the end
 /// of the queue, and rests there for the quarantine before it is given out again.
@@ -13,6 +14,9 @@ use parking_lot::Mutex;
 pub(super) struct PortPool {
     free: VecDeque<Free>,
     quarantine: Duration,
+    pairs: usize,
+    /// So many of the rested pairs are promised to legs that are about to be dialled.
+    reserved: usize,
 }
 
 #[derive(Debug)]
@@ -27,29 +31,58 @@ impl PortPool {
     /// All pairs of an even port and the odd one above it that lie within `ports`.
     pub(super) fn new(ports: RangeInclusive<u16>, quarantine: Duration) -> Self {
         let last = *ports.end();
-        let free = ports
+        let free: VecDeque<_> = ports
             .filter(|port| port % 2 == 0 && *port != 0 && *port < last)
             .map(|rtp| Free { rtp, since: None })
             .collect();
-        Self { free, quarantine }
+        Self { pairs: free.len(), free, quarantine, reserved: 0 }
     }
 
     pub(super) fn is_empty(&self) -> bool {
         self.free.is_empty()
     }
 
-    /// The pair that has rested longest, by its RTP port; none if all are in use or resting.
+    /// Whether more than `count` pairs have rested long enough.
+    fn has_more_than(&self, count: usize, now: Instant) -> bool {
+        let has_rested = |since| now.saturating_duration_since(since) >= self.quarantine;
+        self.free.get(count).is_some_and(|free| free.since.is_none_or(has_rested))
+    }
+
+    /// The pair that has rested longest, by its RTP port; none if all are in use, resting or reserved.
     pub(super) fn take(&mut self, now: Instant) -> Option<u16> {
-        let first = self.free.front()?;
-        let rested =
-            first.since.is_none_or(|since| now.saturating_duration_since(since) >= self.quarantine);
-        if rested { self.free.pop_front().map(|free| free.rtp) } else { None }
+        self.take_leaving(self.reserved, now)
+    }
+
+    fn take_leaving(&mut self, count: usize, now: Instant) -> Option<u16> {
+        self.has_more_than(count, now).then(|| self.free.pop_front()).flatten().map(|free| free.rtp)
     }
 
     /// Takes a pair back.
     pub(super) fn give_back(&mut self, rtp: u16, now: Instant) {
         self.free.push_back(Free { rtp, since: Some(now) });
     }
+}
+
+/// Reserves a pair, if `spare_percent` of all pairs stay free besides.
+pub(super) fn reserve(
+    pool: &Arc<Mutex<PortPool>>,
+    spare_percent: u32,
+    now: Instant,
+) -> Option<PortReservation> {
+    struct Release(Arc<Mutex<PortPool>>);
+
+    impl Drop for Release {
+        fn drop(&mut self) {
+            self.0.lock().reserved -= 1;
+        }
+    }
+
+    let mut ports = pool.lock();
+    let spare = (ports.pairs * spare_percent as usize / 100).min(ports.pairs.saturating_sub(1));
+    ports.has_more_than(ports.reserved + spare, now).then(|| {
+        ports.reserved += 1;
+        PortReservation::new(Release(Arc::clone(pool)))
+    })
 }
 
 /// A pair in use; goes back to its pool when dropped.
@@ -63,6 +96,12 @@ impl PortLease {
     /// Takes a pair from the pool.
     pub(super) fn take(pool: &Arc<Mutex<PortPool>>, now: Instant) -> Option<Self> {
         let rtp = pool.lock().take(now)?;
+        Some(Self { rtp, pool: Arc::clone(pool) })
+    }
+
+    /// Takes one of the reserved pairs.
+    pub(super) fn take_reserved(pool: &Arc<Mutex<PortPool>>, now: Instant) -> Option<Self> {
+        let rtp = pool.lock().take_leaving(0, now)?;
         Some(Self { rtp, pool: Arc::clone(pool) })
     }
 
@@ -121,6 +160,24 @@ mod tests {
         assert_eq!(pool.take(start + REST), None);
         assert_eq!(pool.take(start + REST + Duration::from_secs(1)), Some(first));
         assert_eq!(pool.take(start + REST * 9), None, "all in use");
+    }
+
+    #[test]
+    fn a_reserved_pair_goes_to_no_other_leg() {
+        let (pool, now) = (Arc::new(Mutex::new(PortPool::new(100..=109, REST))), Instant::now());
+        let mut reserved: Vec<_> = std::iter::from_fn(|| reserve(&pool, 20, now)).collect();
+        assert_eq!(reserved.len(), 4, "one of five pairs is spare");
+        let _spare = PortLease::take(&pool, now).unwrap();
+        assert!(PortLease::take(&pool, now).is_none() && reserve(&pool, 0, now).is_none());
+        let used = PortLease::take_reserved(&pool, now).unwrap();
+        drop((reserved.pop(), used));
+        assert!(reserve(&pool, 0, now).is_none(), "the used pair is resting");
+        assert!(reserve(&pool, 0, Instant::now() + REST).is_some());
+        reserved.pop();
+        assert!(
+            PortLease::take(&pool, now).is_some(),
+            "an unused reservation frees its pair at once"
+        );
     }
 
     #[test]

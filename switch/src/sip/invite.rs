@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use yunling_switch_contract::{
-    DialPhone, DialogState, IdentityHeader, LegId, Peer, ReliableProvisionals, SessionTimer,
-    Transport,
+    DialPhone, DialogState, IdentityHeader, LegId, MAX_FORWARDS, Peer, ReliableProvisionals,
+    SessionTimer, Transport,
 };
 
 use super::compose::{ALLOW, ALLOW_PHONES, Composer};
@@ -89,6 +89,7 @@ pub(crate) struct Invite {
     pub is_phone: bool,
     /// The trunk's SIP domain, which must not be resolved.
     pub domain: Option<String>,
+    pub max_forwards: u8,
     /// The identity header for a trunk, or Call-Info for a phone.
     extra_header: Option<(&'static str, String)>,
 }
@@ -130,6 +131,7 @@ impl Invite {
             routes: Vec::new(),
             is_phone: false,
             domain,
+            max_forwards: MAX_FORWARDS,
             extra_header: identity,
             local,
         }
@@ -154,6 +156,7 @@ impl Invite {
             routes: Vec::new(),
             is_phone: peer.is_none(),
             domain: peer.and_then(|peer| peer.domain.clone()),
+            max_forwards: MAX_FORWARDS,
             extra_header: None,
         }
     }
@@ -184,6 +187,7 @@ impl Invite {
             routes: Vec::new(),
             is_phone: true,
             domain: None,
+            max_forwards: dial.max_forwards,
             extra_header: dial
                 .auto_answer
                 .then(|| ("Call-Info", format!("<sip:{host}>;answer-after=0"))),
@@ -267,7 +271,7 @@ impl Invite {
     fn head(&self, method: Method, cseq: u32) -> Composer {
         Composer::request(method, &self.uri)
             .header("Via", self.local.via(&self.ids.branch("INVITE", cseq)))
-            .header("Max-Forwards", 70)
+            .header("Max-Forwards", self.max_forwards)
             .routes(&self.routes)
             .header("From", format_args!("<{}>;tag={}", self.from_uri, self.ids.tag))
             .header("Call-ID", &self.ids.call_id)

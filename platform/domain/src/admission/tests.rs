@@ -36,6 +36,23 @@ fn a_gauge_rebuilt_over_its_limit_waits_for_calls_to_end() {
 }
 
 #[test]
+fn invites_that_a_slow_commit_releases_together_keep_to_the_rate() {
+    for (nodes, interval_ms) in [(1, 200), (2, 400)] {
+        let mut gauge = Gauge::new(limits(None, Some(5)));
+        for call in 0..10 {
+            assert_eq!(gauge.try_take(at_ms(call * 200)), Ok(()));
+        }
+        for call in 0..10 {
+            let at = gauge.send_at(at_ms(2_000));
+            assert_eq!(at, at_ms(2_000 + call * interval_ms));
+            gauge.count_send(at, nodes);
+        }
+        let caught_up = at_ms(2_000 + 10 * interval_ms - SEND_BACKLOG_MS);
+        assert_eq!(gauge.check(at_ms(2_000)), Err(Wait::Until(caught_up)), "new calls wait");
+    }
+}
+
+#[test]
 fn new_calls_a_second() {
     // (at ms, taken or until when to wait)
     let script = [

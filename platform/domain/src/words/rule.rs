@@ -12,6 +12,7 @@ pub fn rule(name: &str) -> Words {
     }
     let (zh, en) = match name {
         "account" => ("账号的并发数", "the account's concurrent call limit"),
+        "rtp_ports" => ("节点的 RTP 端口", "the node's RTP ports"),
         "queue_max_wait" => ("等待空闲线路超时", "Timed out waiting for a line"),
         "contents_renderable" => ("播报内容无法合成", "The message cannot be rendered"),
         contents::SPEECH_RULE => ("语音合成失败或超时", "Text to speech failed or timed out"),

@@ -103,6 +103,13 @@ fn of_trunk(
     if account.suspended {
         return Err(403);
     }
+    let callers = [Some(&incoming.from_user), incoming.asserted_user.as_ref()];
+    let is_loop = |caller: Number| context.hub.forwards.is_loop(&did.number, &caller);
+    if callers.into_iter().flatten().filter_map(|user| number(user, trunk)).any(is_loop) {
+        tracing::warn!(account = %account.id, number = %did.number, "refused a forwarded call that was diverted back to its inbound number");
+        metrics::counter!("yunling_forwarding_loops_total").increment(1);
+        return Err(482);
+    }
     if super::is_centre(account) && !context.hub.is_home(&account.id) {
         return Err(if context.hub.home_elsewhere(&account.id).is_some() { 503 } else { TRYING });
     }

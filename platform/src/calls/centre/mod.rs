@@ -6,6 +6,7 @@
 mod gauges;
 mod inbound;
 pub(super) mod journal;
+pub(super) mod loops;
 mod operations;
 mod outbound;
 mod phones;
@@ -56,6 +57,7 @@ pub(crate) struct Hub {
     /// Held while an account moves to or from this node.
     moving: tokio::sync::Mutex<()>,
     forwarded: sip_routing::ForwardedCalls,
+    pub(super) forwards: loops::Forwards,
 }
 
 impl std::fmt::Debug for Hub {
@@ -94,6 +96,7 @@ impl Hub {
             cluster: OnceLock::new(),
             moving: tokio::sync::Mutex::default(),
             forwarded: sip_routing::ForwardedCalls::default(),
+            forwards: loops::Forwards::default(),
         });
         if hub.is_enabled() {
             app.set_centre(Arc::clone(&hub) as _);

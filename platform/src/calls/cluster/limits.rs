@@ -41,6 +41,7 @@ pub(crate) fn look(context: &CallContext) -> Vec<Dialler> {
     others.retain(|other| other.silent_for < FORGOTTEN);
     context.admission.set_shared(!others.is_empty());
     let live = others.iter().filter(|other| other.is_live).count();
+    context.admission.set_other_nodes(live);
     metrics::gauge!("yunling_dialling_nodes").set((live + 1) as f64);
     others
 }

@@ -37,6 +37,7 @@ const MOST_ORPHANS: u64 = 100_000;
 /// queue, and gives the others. To be done before anything is claimed anew.
 pub(crate) async fn take_stock(context: &CallContext) -> Result<Vec<Interrupted>, StoreError> {
     let (store, node) = (context.app.store(), context.node);
+    runtime::answer_spool::store_all(&context.app).await?;
     let left = orphans(store.reader(), Orphaned::By(node), MOST_ORPHANS).await?;
     let ids = never_invited(&left);
     let requeued = store

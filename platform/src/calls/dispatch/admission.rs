@@ -10,9 +10,13 @@ use yunling_domain::Fault;
 use yunling_domain::admission::{Gauge, Lease, Limits, Shortage, Wait, try_take_all};
 use yunling_domain::policy::Rule;
 use yunling_domain::{AccountId, Micros};
+use yunling_switch_contract::PortReservation;
 
 /// When a call that waits for a lease asks again.
 const LEASE_POLL_MS: i64 = 5;
+
+/// A commit that takes this long has stalled, and then probably on every node.
+const STALL_MS: i64 = 250;
 
 /// Whose gauge it is.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
@@ -40,12 +44,16 @@ pub(super) struct Gauges {
     pub(super) by_holder: HashMap<Holder, Gauge>,
     /// This node's leases, while other nodes share the limits.
     pub(super) leases: Option<HashMap<Holder, Lease>>,
+    /// The other live nodes that dial.
+    pub(super) other_nodes: u32,
 }
 
 /// One call's share of an account's and a trunk's limits, or of a trunk's alone.
 pub(crate) struct Permit {
     admission: Arc<Admission>,
     held: Vec<Holder>,
+    /// The RTP port of its next INVITE.
+    pub(crate) port: Option<PortReservation>,
 }
 
 /// A gauge that a call takes from.
@@ -84,7 +92,7 @@ pub(crate) struct Full {
 /// What a call that cannot start waits for.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum WaitsFor {
-    /// A line of `account`, or of the trunk of this name.
+    /// A line of `account` or of the trunk of this name, or one of the node's `rtp_ports`.
     Line(String),
     /// One of its trunks to come up.
     Trunks,
@@ -161,7 +169,7 @@ impl Admission {
             *gauge = Gauge::with_in_use(gauge.limits(), gauge.in_use() + 1);
             holder.show(gauge.in_use());
         }
-        Permit { admission: Arc::clone(self), held }
+        Permit { admission: Arc::clone(self), held, port: None }
     }
 
     /// Channels are leased first, in one order on all nodes. Call starts expire, so they come last
@@ -197,7 +205,7 @@ impl Admission {
     }
 
     fn take_each(self: &Arc<Self>, wanted: &[Wanted], now: Micros) -> Result<Permit, Full> {
-        let Gauges { by_holder: gauges, leases } = &mut *self.gauges.lock();
+        let Gauges { by_holder: gauges, leases, .. } = &mut *self.gauges.lock();
         for Wanted { holder, limits, .. } in wanted {
             let gauge = gauges.entry(holder.clone()).or_insert_with(|| Gauge::new(*limits));
             if gauge.limits() != *limits {
@@ -230,7 +238,7 @@ impl Admission {
             }
         }
         let held = wanted.iter().map(|wanted| wanted.holder.clone()).collect();
-        Ok(Permit { admission: Arc::clone(self), held })
+        Ok(Permit { admission: Arc::clone(self), held, port: None })
     }
 }
 
@@ -323,6 +331,27 @@ impl Permit {
     /// Takes over what another permit holds, so that both end together.
     pub(crate) fn join(&mut self, mut other: Self) {
         self.held.append(&mut other.held);
+        self.port = other.port.take();
+    }
+
+    /// Schedules an INVITE whose commit began at `committing_at`, and returns when to send it.
+    ///
+    /// Permits are taken at the allowed rate, but one slow commit releases many calls at once. After
+    /// a stall, each node takes only its share of the rate.
+    pub(crate) fn schedule_invite(&self, committing_at: Micros, now: Micros) -> Micros {
+        let Gauges { by_holder, other_nodes, .. } = &mut *self.admission.gauges.lock();
+        let nodes = if now.ms_since(committing_at) >= STALL_MS { *other_nodes + 1 } else { 1 };
+        let limits = || {
+            self.held.iter().filter(|held| matches!(held, Holder::Account(_) | Holder::Trunk(_)))
+        };
+        let times = limits().filter_map(|holder| Some(by_holder.get(holder)?.send_at(now)));
+        let at = times.max().unwrap_or(now);
+        for holder in limits() {
+            if let Some(gauge) = by_holder.get_mut(holder) {
+                gauge.count_send(at, nodes);
+            }
+        }
+        at
     }
 
     /// Gives back a trunk's share: the call has left that trunk for the next.

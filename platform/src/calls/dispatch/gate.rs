@@ -10,9 +10,13 @@ use yunling_domain::numbers::Prefix;
 use yunling_domain::policy::{self, CalleeFacts, Decision, Facts, Rule};
 use yunling_domain::{AccountId, ApplicationId, ErrorCode, Micros, Number, error_code};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_switch_contract::Engine;
 
 use super::admission::{Admission, Full, Permit, Share, WaitsFor};
 use crate::calls::trunks::TrunkMonitor;
+
+/// When a call that waits for an RTP port asks again: no event reports the end of a port's rest.
+const PORT_POLL_MS: i64 = 100;
 
 /// What decides whether a leg goes out. Cheap to clone.
 #[derive(Clone)]
@@ -20,6 +24,7 @@ pub(crate) struct Gate {
     pub(crate) app: App,
     pub(crate) admission: Arc<Admission>,
     pub(crate) monitor: TrunkMonitor,
+    pub(crate) engine: Arc<dyn Engine>,
 }
 
 /// A leg that is to be dialled.
@@ -154,6 +159,28 @@ impl Gate {
         }
     }
 
+    /// Reserves an RTP port for the permit that `take` gets. The port comes first, because a call
+    /// start cannot be given back.
+    pub(crate) fn with_port(
+        &self,
+        share: Share,
+        now: Micros,
+        take: impl FnOnce() -> Result<Permit, Full>,
+    ) -> Result<Permit, Full> {
+        let spare_percent = match share {
+            Share::Whole => 0,
+            Share::AllBut { percent } => percent,
+        };
+        let port = self.engine.reserve_port(spare_percent).ok_or_else(|| Full {
+            waits_for: WaitsFor::Line("rtp_ports".to_owned()),
+            until: Some(now.plus_ms(PORT_POLL_MS)),
+            is_leasing: false,
+        })?;
+        let mut permit = take()?;
+        permit.port = Some(port);
+        Ok(permit)
+    }
+
     /// The first trunk with room, counted from 0, and the permit for it; the trunk of a permit that
     /// is held already, if it may still be used. A full trunk is passed over while a later one of
     /// the caller ID's list has room. Nothing where there is no trunk at all.
@@ -172,7 +199,7 @@ impl Gate {
         }
         let mut soonest: Option<Full> = None;
         for (index, trunk) in trunks.iter().enumerate() {
-            match self.admission.take(accounts, trunk, share, now) {
+            match self.with_port(share, now, || self.admission.take(accounts, trunk, share, now)) {
                 Ok(permit) => return Ok((permit, index)),
                 // The preferred trunk may have room.
                 Err(full) if full.is_leasing => return Err(Some(full)),

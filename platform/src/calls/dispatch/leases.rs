@@ -15,6 +15,11 @@ impl Admission {
         }
     }
 
+    /// Says how many other live nodes dial.
+    pub(crate) fn set_other_nodes(&self, count: usize) {
+        self.gauges.lock().other_nodes = u32::try_from(count).unwrap_or(0);
+    }
+
     /// Gives up every spare channel: the other nodes may have dropped this one's leases.
     pub(crate) fn doubt_leases(&self) {
         self.gauges.lock().leases.iter_mut().flatten().for_each(|(_, lease)| lease.doubt());
@@ -22,7 +27,7 @@ impl Admission {
 
     /// The limits whose ledgers need to be consulted.
     pub(crate) fn due(&self, now: Micros) -> Vec<Holder> {
-        let Gauges { by_holder, leases: Some(leases) } = &mut *self.gauges.lock() else {
+        let Gauges { by_holder, leases: Some(leases), .. } = &mut *self.gauges.lock() else {
             return Vec::new();
         };
         let due = by_holder.iter().filter(|(holder, gauge)| {
@@ -40,7 +45,7 @@ impl Admission {
         now: Micros,
         clock_offset_us: i64,
     ) -> Option<Grant> {
-        let Gauges { by_holder, leases } = &mut *self.gauges.lock();
+        let Gauges { by_holder, leases, .. } = &mut *self.gauges.lock();
         let gauge = by_holder.get(holder)?;
         let (limits, in_use) = (gauge.limits(), gauge.in_use());
         let situation = Situation { process, limits, in_use, unlisted, now, clock_offset_us };
@@ -49,7 +54,7 @@ impl Admission {
 
     /// Takes a grant whose ledger is stored.
     pub(crate) fn commit(&self, holder: &Holder, grant: Option<Grant>, now: Micros) {
-        let Gauges { by_holder, leases } = &mut *self.gauges.lock();
+        let Gauges { by_holder, leases, .. } = &mut *self.gauges.lock();
         let lease = leases.as_mut().and_then(|leases| leases.get_mut(holder));
         if let (Some(grant), Some(gauge), Some(lease)) = (grant, by_holder.get(holder), lease)
             && lease.commit(grant, gauge.in_use(), now)

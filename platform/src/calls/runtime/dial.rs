@@ -137,7 +137,8 @@ impl Task<'_> {
             return unreachable("the trunk is down or being drained");
         }
         permit.leave_trunk(failed);
-        match context.admission.take_trunk(trunk, context.gate.share(leg.row.lane), at) {
+        let share = context.gate.share(leg.row.lane);
+        match context.gate.with_port(share, at, || context.admission.take_trunk(trunk, share, at)) {
             Ok(channel) => {
                 context.monitor.failed_over(failed);
                 permit.join(channel);
@@ -158,6 +159,7 @@ impl Task<'_> {
         let leg = &mut self.legs[usize::from(party.0)];
         let route = leg.route.as_ref().expect("a leg with a channel has a route");
         let (chosen, attempt) = (Arc::clone(&route.trunks[route.current]), leg.attempt);
+        let committing_at = self.context.app.clock().now();
         match leg.writer.invited(at, &leg.row, &chosen.name, attempt).await {
             Ok(()) => {}
             Err(NotInvited::Capped) => {
@@ -175,6 +177,24 @@ impl Task<'_> {
         if let Some(initiated) = leg.initiated.take() {
             self.outbox.emit(initiated);
         }
+        let now = self.context.app.clock().now();
+        let send_at = leg.permit.as_ref().map(|permit| permit.schedule_invite(committing_at, now));
+        match ms_until(send_at.filter(|send_at| *send_at > now), now) {
+            Some(ms) => {
+                self.feed(at, Input::Leg(party, LegInput::Waits));
+                self.timers.arm(Alarm::Invite(party), Instant::now(), ms);
+            }
+            None => self.send_invite(at, party).await,
+        }
+        Ok(())
+    }
+
+    /// Sends the INVITE of a leg that is committed as invited.
+    pub(super) async fn send_invite(&mut self, at: Micros, party: Party) {
+        self.note_forward(party);
+        let leg = &mut self.legs[usize::from(party.0)];
+        let route = leg.route.as_ref().expect("a leg with a channel has a route");
+        let (chosen, attempt) = (Arc::clone(&route.trunks[route.current]), leg.attempt);
         if trace_context::is_on() {
             leg.span = tracing::info_span!("leg", call = %leg.id, trunk = %chosen.name, attempt, end = tracing::field::Empty);
         }
@@ -186,6 +206,8 @@ impl Task<'_> {
             to: trunk::called(&route.to, &chosen, &self.context.app.settings().calls),
             from: trunk::caller_id(&route.from, &chosen),
             codecs: trunk::codecs(&chosen),
+            max_forwards: self.max_forwards,
+            port: leg.permit.as_mut().and_then(|permit| permit.port.take()),
         };
         leg.place = Place::Engine;
         // Taken first, so that no reply is stamped earlier.
@@ -196,12 +218,12 @@ impl Task<'_> {
         } else {
             self.fail(at, party, EndKind::NoRoom, "the call engine is overloaded");
         }
-        Ok(())
     }
 
     /// Ends a leg that is not in the engine.
     pub(super) fn fail(&mut self, at: Micros, party: Party, kind: EndKind, text: &str) {
         self.timers.disarm(Alarm::Channel(party));
+        self.timers.disarm(Alarm::Invite(party));
         self.leg_mut(party).place = Place::Over;
         let termination = Termination { text: text.to_owned(), ..Termination::new(kind) };
         self.feed(at, Input::Leg(party, LegInput::Ended(termination)));

@@ -14,6 +14,7 @@ use yunling_store::attempts::NewAttempt;
 use yunling_switch_contract::{LegId, MediaFigures};
 
 use super::leg_writer::LegWriter;
+use crate::calls::centre::loops::Forward;
 use crate::calls::dispatch::admission::Permit;
 use crate::calls::dispatch::gate::Passed;
 
@@ -51,6 +52,8 @@ pub(super) struct Leg {
     /// The agent whose PSTN phone this leg keeps busy, if the ACD did not choose it.
     pub(super) occupies: Option<Name>,
     pub(super) hears: Vec<LegId>,
+    /// Set while it rings for an inbound call.
+    pub(super) forward: Option<Arc<Forward>>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -101,6 +104,7 @@ impl Leg {
             auto_answer: false,
             occupies: None,
             hears: Vec::new(),
+            forward: None,
         }
     }
 

@@ -2,20 +2,22 @@
 //! INVITE leaves; ringing and answer are written while the call goes on, so that nobody who has
 //! picked up waits for a disk.
 
-use std::pin::Pin;
+use std::pin::{Pin, pin};
 use std::sync::Arc;
 use std::time::Duration;
 
 use serde_json::Value;
 use tokio::task::JoinSet;
+use yunling_app::App;
 use yunling_app::compliance::callee_caps::CapCheck;
 use yunling_domain::conversation::LegOutcome;
 use yunling_domain::conversation::centre::LegInfo;
-use yunling_domain::{AccountId, Micros, NodeNumber};
+use yunling_domain::{AccountId, CallId, Micros, NodeNumber};
 use yunling_store::attempts::{self, AttemptLane, Invite, NewAttempt, Reply};
-use yunling_store::{DatabaseTransaction, Lane, Store, StoreError, Urgency};
+use yunling_store::{DatabaseTransaction, Lane, StoreError, Urgency};
 use yunling_switch_contract::{Command, DialogState, LegId};
 
+use super::answer_spool::{self, Answer};
 use super::invitation::{Invitation, NotInvited};
 use crate::calls::LEASE_MS;
 use crate::calls::context::CallContext;
@@ -24,12 +26,15 @@ use crate::calls::engine::client::EngineClient;
 /// How long to leave the database alone after it refused a fact.
 const RETRY: Duration = Duration::from_millis(200);
 
+/// How long an ACK waits for its answer to be stored. The callee repeats its answer after 500 ms.
+const ACK_WAIT: Duration = Duration::from_millis(350);
+
 /// A fact on its way into the database.
 type Marking<'t> = Pin<Box<dyn Future<Output = Result<(), StoreError>> + Send + 't>>;
 
 /// Writes the facts of one call.
 pub(crate) struct LegWriter {
-    store: Store,
+    app: App,
     node: NodeNumber,
     account: AccountId,
     /// The key of its row. A leg that joins gets one when it is first dialled.
@@ -49,10 +54,10 @@ impl LegWriter {
         id: Option<i64>,
         cap: Option<CapCheck>,
     ) -> Self {
-        let (store, node) = (context.app.store().clone(), context.node);
+        let (app, node) = (context.app.clone(), context.node);
         let urgency = if row.has_legs() { Urgency::Now } else { Urgency::NextTick };
         Self {
-            store,
+            app,
             node,
             account: row.account.clone(),
             id,
@@ -83,7 +88,7 @@ impl LegWriter {
             rule: row.rule.clone(),
             at,
         };
-        let writer = row.lane.writer(&self.store);
+        let writer = row.lane.writer(self.app.store());
         match self.id {
             Some(id) => {
                 // Once it has left, another trunk is no further call.
@@ -115,42 +120,57 @@ impl LegWriter {
             return;
         }
         self.ring_at = Some(at);
-        self.reply(None, std::future::ready(()));
+        if let Some(write) = self.reply(None) {
+            self.spawn(write);
+        }
     }
 
-    /// Notes the answer, and what a restarted node needs to end the call; the engine acknowledges it
-    /// then.
+    /// Stores the answer and its dialog, which a restarted node needs to end the call, and then has
+    /// the engine send the ACK. If the database is slow, a local file takes its place.
     pub(crate) fn answered(
         &mut self,
         at: Micros,
         dialog: &DialogState,
-        line: &EngineClient,
+        engine: &EngineClient,
         leg: &LegId,
     ) {
         let dialog = serde_json::to_value(dialog).unwrap_or(Value::Null);
-        let (line, acknowledge) = (line.clone(), Command::Acknowledge { leg: leg.clone() });
-        self.reply(Some((at, dialog)), async move {
-            // Where the engine does not listen it acknowledges by itself a moment later.
-            let _ = line.command(acknowledge).await;
+        let Some(write) = self.reply(Some((at, dialog.clone()))) else { return };
+        let (account, call) = (self.account.clone(), CallId::new(leg.as_str()));
+        let answer = Answer { account, call, ring_at: self.ring_at, at, dialog };
+        let (app, engine) = (self.app.clone(), engine.clone());
+        let acknowledge = Command::Acknowledge { leg: leg.clone() };
+        self.spawn(async move {
+            let mut write = pin!(write);
+            if let Ok(written) = tokio::time::timeout(ACK_WAIT, &mut write).await {
+                engine.command(acknowledge).await;
+                return written;
+            }
+            let file = answer_spool::save(&app, &answer).await;
+            let file = file.inspect_err(|error| tracing::warn!(%error, "failed to save an answer"));
+            engine.command(acknowledge).await;
+            write.await?;
+            if let Ok(file) = file {
+                let _ = tokio::fs::remove_file(file).await;
+            }
+            Ok(())
         });
     }
 
-    /// Writes the ringing and the answer, and then does what waits for that.
+    /// The write of the ringing and the answer. None before the leg's row is stored.
     fn reply(
-        &mut self,
+        &self,
         answer: Option<(Micros, Value)>,
-        then: impl Future<Output = ()> + Send + 'static,
-    ) {
-        let Some(id) = self.id else { return };
+    ) -> Option<impl Future<Output = Result<(), StoreError>> + Send + use<>> {
+        let id = self.id?;
         let reply = Reply { account: self.account.clone(), id, ring_at: self.ring_at, answer };
-        let (store, urgency) = (self.store.clone(), self.urgency);
-        self.spawn(async move {
+        let (store, urgency) = (self.app.store().clone(), self.urgency);
+        Some(async move {
             if !persist(|| store.writer().merge(Lane::Live, urgency, reply.clone())).await? {
                 return Err(StoreError::Conflict(format!("attempt {id} is not under way")));
             }
-            then.await;
             Ok(())
-        });
+        })
     }
 
     /// Notes that the leg has left a conversation which may go on, and what it came to.
@@ -160,7 +180,7 @@ impl LegWriter {
         if self.id.is_none() {
             // Committed before its status callbacks, so that recovery knows every reported leg.
             let row = row.clone();
-            let stored = self.store.writer().write(Lane::Live, move |tx| {
+            let stored = self.app.store().writer().write(Lane::Live, move |tx| {
                 Box::pin(async move { attempts::insert_undialled(tx, &row, at, left_as).await })
             });
             return report(Ok(stored.await));
@@ -188,7 +208,7 @@ impl LegWriter {
     ) {
         // Nothing happens to a leg before its row is stored.
         let Some(id) = self.id else { return };
-        let (store, account) = (self.store.clone(), self.account.clone());
+        let (store, account) = (self.app.store().clone(), self.account.clone());
         self.spawn(persist(move || {
             let (store, mark, account) = (store.clone(), mark.clone(), account.clone());
             async move {
@@ -213,7 +233,7 @@ impl LegWriter {
     pub(crate) async fn started(&mut self, row: &NewAttempt, dialog: Option<Value>) -> bool {
         if self.id.is_none() {
             let (lease, row) = ((self.node, row.created_at.plus_ms(LEASE_MS)), row.clone());
-            let stored = self.store.writer().write(Lane::Live, move |tx| {
+            let stored = self.app.store().writer().write(Lane::Live, move |tx| {
                 Box::pin(
                     async move { attempts::insert_started(tx, &row, lease, None, dialog).await },
                 )

@@ -1,6 +1,7 @@
 //! Runs a conversation: one task feeds the domain's state machine and executes its outputs.
 
 pub(super) mod anchor;
+pub(super) mod answer_spool;
 mod centre;
 mod dial;
 pub(super) mod event_log;

@@ -19,7 +19,7 @@ use yunling_domain::event::{EventBody, KeyMeaning};
 use yunling_domain::{CallId, EndKind, IdKind, Micros, RecordingId};
 use yunling_store::attempts::AttemptLane;
 use yunling_store::attempts::{Attempt, NewAttempt};
-use yunling_switch_contract::{Command, Event, EventKind, PlayEnd};
+use yunling_switch_contract::{Command, Event, EventKind, MAX_FORWARDS, PlayEnd};
 
 use super::anchor::Anchor;
 use super::leg::{Leg, Place};
@@ -47,6 +47,8 @@ pub(super) enum Alarm {
     Machine(Timer),
     /// A leg tries again to get a channel.
     Channel(Party),
+    /// A leg's INVITE no longer exceeds the call rate.
+    Invite(Party),
     /// The silence after a leg's last prompt is over.
     HangUp(Party, HangUpWhy),
 }
@@ -79,6 +81,8 @@ pub(super) struct Task<'a> {
     /// Recordings that a later one has replaced, by number, until they end.
     pub(super) earlier_recordings: Vec<Option<RecordingId>>,
     pub(super) streams: Vec<Stream>,
+    /// For the legs that it dials: one less than that of the INVITE it received (RFC 7332).
+    pub(super) max_forwards: u8,
     inputs: VecDeque<(Micros, Input)>,
     is_stopping: bool,
 }
@@ -126,6 +130,7 @@ impl<'a> Task<'a> {
             user_data,
             earlier_recordings: Vec::new(),
             streams: Vec::new(),
+            max_forwards: MAX_FORWARDS,
             machine,
             inputs: VecDeque::from([(anchor.now(), first)]),
             anchor,
@@ -209,6 +214,7 @@ impl<'a> Task<'a> {
             alarm = self.timers.next() => match alarm {
                 Alarm::Machine(timer) => self.feed(self.anchor.now(), Input::Timer(timer)),
                 Alarm::Channel(party) => self.try_dial(self.anchor.now(), party).await?,
+                Alarm::Invite(party) => self.send_invite(self.anchor.now(), party).await,
                 Alarm::HangUp(party, why) => self.hang_up(self.anchor.now(), party, why).await,
             },
             (party, play, loaded) = self.pending_prompts.next() => self.play_pending(party, play, loaded).await,
@@ -254,7 +260,7 @@ impl<'a> Task<'a> {
             EventKind::Ringing { .. } => leg.writer.ringing(at),
             EventKind::Answered { dialog, media } => {
                 tracing::debug!(leg = %leg.id, ?media, "media negotiated");
-                (leg.is_answered, leg.answered_at) = (true, Some(event.at));
+                (leg.is_answered, leg.answered_at, leg.forward) = (true, Some(event.at), None);
                 leg.writer.answered(at, dialog, &self.engine, &leg.id);
             }
             EventKind::PlayFinished { end: PlayEnd::Completed, .. } => {
@@ -264,7 +270,7 @@ impl<'a> Task<'a> {
                 leg.figures = *figures;
                 leg.span.record("end", termination.to_string());
                 leg.span = tracing::Span::none();
-                leg.place = Place::Over;
+                (leg.place, leg.forward) = (Place::Over, None);
                 if figures.no_media {
                     self.emit(at, Some(party), EventBody::NoMedia);
                 }

@@ -8,9 +8,10 @@ use crate::support::centre::{
 };
 use crate::support::customer::{Answer, Customer};
 use crate::support::ear::{Ear, connected};
-use crate::support::handsets::CALLER_HZ;
+use crate::support::handsets::{CALLER_HZ, Handset};
 use crate::support::phones::phones;
 use crate::support::ports::Ports;
+use crate::support::records::text;
 use crate::support::sipp::{Rung, Sipp};
 use crate::support::talks::TalkWorld;
 use crate::support::tenant::line;
@@ -86,6 +87,25 @@ async fn a_forwarded_call_rings_until_it_is_cancelled_or_answered() {
     caller.hang_up().await;
     let legs = json!([{ "from": line(0), "to": A.pstn }, { "to": HOTLINE }]);
     assert_has(&talk.record().await, json!({ "result": "0", "byeType": "3", "cdrs": legs }));
+}
+
+#[tokio::test]
+async fn a_forward_that_is_diverted_back_to_its_hotline_is_refused() {
+    let account = json!({ "inbound_numbers": [hotline(json!({ "to": { "number": A.pstn } }))] });
+    let TalkWorld { world, .. } = &centre::start(account).await;
+    let target = A.phone(world).await;
+    let (caller, talk) = call_in(world, 0).await;
+    let caller_id = text(&target.wait_for("ringing").await, "from").to_owned();
+    let trace = world.api.get(&format!("/api/v1/conversations/{}/sip", talk.sid)).await.body;
+    assert!(trace.to_string().contains("Max-Forwards: 69"), "{trace}");
+
+    // The carrier resets Max-Forwards.
+    let diverted = Handset::new(world.carrier(), caller_id, CALLER_HZ, json!({})).await;
+    diverted.tell(json!({ "dial": { "address": world.node.sip(), "to": HOTLINE } })).await;
+    assert_eq!(diverted.wait_for("refused").await["code"], 482);
+    assert_eq!(target.count("invite"), 1);
+    target.answer().await;
+    connected((&caller, CALLER_HZ), (&target, A.hz)).await;
 }
 
 #[tokio::test]

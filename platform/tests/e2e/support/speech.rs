@@ -4,6 +4,7 @@ use std::f64::consts::TAU;
 use std::io::Cursor;
 use std::path::Path;
 use std::sync::Arc;
+use std::time::Instant;
 
 use parking_lot::Mutex;
 use poem::http::StatusCode;
@@ -17,30 +18,40 @@ pub(crate) const LI_HZ: u16 = 1_450;
 pub(crate) const OTHER_HZ: u16 = 1_050;
 /// A text with this word gets a 500.
 pub(crate) const FAILS: &str = "故障";
+/// A text with this word gets a 400.
+pub(crate) const REJECTED: &str = "违禁";
 /// A text with this word gets no answer.
 pub(crate) const HANGS: &str = "卡住";
 /// A text with this word gets silence.
 pub(crate) const SILENT: &str = "无声";
+/// The `Retry-After` of a refusal, in seconds.
+pub(crate) const RETRY_AFTER_S: u64 = 3;
 const KEY: &str = "mock-key";
 
 /// A `/v1/audio/speech` endpoint: [`ZHANG_HZ`] for a text with 张三, [`LI_HZ`] for one with 李四,
 /// else [`OTHER_HZ`].
 pub(crate) struct HttpProvider {
     url: String,
-    requests: Arc<Mutex<Vec<Value>>>,
+    state: Arc<Mutex<State>>,
     server: JoinHandle<std::io::Result<()>>,
+}
+
+#[derive(Default)]
+struct State {
+    requests: Vec<(Instant, Value)>,
+    refusal: Option<StatusCode>,
 }
 
 impl HttpProvider {
     pub(crate) async fn start() -> Self {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let url = format!("http://{}/v1/audio/speech", listener.local_addr().unwrap());
-        let requests = Arc::<Mutex<Vec<Value>>>::default();
-        let noted = Arc::clone(&requests);
+        let state = Arc::<Mutex<State>>::default();
+        let noted = Arc::clone(&state);
         let endpoint = poem::endpoint::make(move |request| answer(request, Arc::clone(&noted)));
         let routes = Route::new().at("/v1/audio/speech", poem::post(endpoint));
         let server = Server::new_with_acceptor(TcpAcceptor::from_tokio(listener).unwrap());
-        Self { url, requests, server: tokio::spawn(server.run(routes)) }
+        Self { url, state, server: tokio::spawn(server.run(routes)) }
     }
 
     /// The node's `speech` section.
@@ -49,7 +60,17 @@ impl HttpProvider {
     }
 
     pub(crate) fn requests(&self) -> Vec<Value> {
-        self.requests.lock().clone()
+        self.state.lock().requests.iter().map(|(_, body)| body.clone()).collect()
+    }
+
+    /// When each request came.
+    pub(crate) fn times(&self) -> Vec<Instant> {
+        self.state.lock().requests.iter().map(|(at, _)| *at).collect()
+    }
+
+    /// Answers every request with this status from now on, or as usual.
+    pub(crate) fn refuse(&self, status: Option<StatusCode>) {
+        self.state.lock().refusal = status;
     }
 
     /// The texts that it was sent, in order.
@@ -64,15 +85,28 @@ impl Drop for HttpProvider {
     }
 }
 
-async fn answer(request: Request, noted: Arc<Mutex<Vec<Value>>>) -> Response {
+async fn answer(request: Request, state: Arc<Mutex<State>>) -> Response {
     if request.header("authorization") != Some(format!("Bearer {KEY}").as_str()) {
         return StatusCode::UNAUTHORIZED.into();
     }
     let body: Value = request.into_body().into_json().await.unwrap();
-    noted.lock().push(body.clone());
+    let refusal = {
+        let mut state = state.lock();
+        state.requests.push((Instant::now(), body.clone()));
+        state.refusal
+    };
+    if let Some(status) = refusal {
+        let response = Response::builder().status(status);
+        let is_throttled = status == StatusCode::TOO_MANY_REQUESTS;
+        return if is_throttled { response.header("retry-after", RETRY_AFTER_S) } else { response }
+            .finish();
+    }
     let has = |word: &str| body["input"].as_str().unwrap().contains(word);
     if has(FAILS) {
         return StatusCode::INTERNAL_SERVER_ERROR.into();
+    }
+    if has(REJECTED) {
+        return StatusCode::BAD_REQUEST.into();
     }
     if has(HANGS) {
         std::future::pending::<()>().await;

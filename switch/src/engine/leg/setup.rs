@@ -30,8 +30,13 @@ pub(in crate::engine) enum Setup {
 }
 
 impl Leg {
-    pub(super) async fn set_up(&mut self, setup: Setup, hang_up: &HangUpLatch) {
-        let local = match self.core.media.open(self.report.leg.clone(), self.report.owner) {
+    pub(super) async fn set_up(&mut self, mut setup: Setup, hang_up: &HangUpLatch) {
+        let reservation = match &mut setup {
+            Setup::Dial(dial) => dial.port.take(),
+            Setup::DialPhone(_) | Setup::Accept(..) => None,
+        };
+        let (leg, owner) = (self.report.leg.clone(), self.report.owner);
+        let local = match self.core.media.open_with(leg, owner, reservation) {
             Ok(media) => self.media.insert(media).local(),
             Err(error) => {
                 if let Setup::Accept(_, pending) = setup {
@@ -107,6 +112,7 @@ impl Leg {
             (&dial.to, &dial.from),
             party,
         );
+        invite.max_forwards = dial.max_forwards;
         invite.routes = core.trunks.service_route(&dial.peer.name);
         self.inbox = Some(Registry::open_inbox(&core.registry, &invite.ids.call_id));
         let call_id = &invite.ids.call_id;

@@ -89,6 +89,8 @@ impl Rig {
             to: "13800138000".into(),
             from: "01080001001".into(),
             codecs: vec![Codec::Pcma],
+            max_forwards: yunling_switch_contract::MAX_FORWARDS,
+            port: None,
         };
         self.switch.send(Command::Dial(Box::new(dial))).unwrap();
     }

@@ -211,6 +211,8 @@ impl Rig {
             to: "13800138000".into(),
             from: "01080001001".into(),
             codecs: vec![Codec::Pcma, Codec::Pcmu],
+            max_forwards: yunling_switch_contract::MAX_FORWARDS,
+            port: None,
         }
     }
 

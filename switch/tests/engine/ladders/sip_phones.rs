@@ -23,6 +23,7 @@ pub(crate) fn dial(rig: &Rig, page: Option<&str>) {
         page: page.map(str::to_owned),
         from: String::new(),
         auto_answer: true,
+        max_forwards: yunling_switch_contract::MAX_FORWARDS,
     })));
 }
 

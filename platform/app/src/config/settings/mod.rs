@@ -38,6 +38,8 @@ use yunling_store::{Copies, Migrate, OpenOptions};
 
 /// Where copies of the database go that are taken before migrations, in the data folder.
 pub const BACKUPS: &str = "backups";
+/// Where answers of live calls wait for a slow database, in the data folder.
+pub const UNSTORED_ANSWERS: &str = "unstored-answers";
 
 /// Everything that `yunling.yaml` can say.
 #[derive(Debug, Clone, Deserialize)]

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::BackupError;
-use crate::config::settings::BACKUPS;
+use crate::config::settings::{BACKUPS, UNSTORED_ANSWERS};
 use crate::secrets::Keyring;
 
 /// With these whoever has the backup can read the sealed secrets, and is the node's operator.
@@ -65,6 +65,7 @@ pub(super) fn of_data_dir(
 fn stays(name: &Path) -> bool {
     let Some(name) = name.to_str() else { return false };
     name == BACKUPS
+        || name == UNSTORED_ANSWERS
         || SECRETS.contains(&name)
         // Its draft, while it is being written.
         || name.starts_with(Keyring::FILE_NAME)

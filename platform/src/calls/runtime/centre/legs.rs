@@ -10,6 +10,7 @@ use yunling_domain::{EndKind, Micros, Number};
 use yunling_switch_contract as engine;
 use yunling_switch_contract::{Codec, PhoneId};
 
+use crate::calls::centre::loops::Forward;
 use crate::calls::runtime::leg::Place;
 use crate::calls::runtime::task::Task;
 use crate::calls::runtime::{CentreCall, Invite};
@@ -88,6 +89,7 @@ impl Task<'_> {
     async fn accept(&mut self, at: Micros, party: Party) {
         let Invite { incoming, trunk } =
             *self.centre().invite.take().expect("an inbound leg follows its INVITE");
+        self.max_forwards = self.max_forwards.min(incoming.max_forwards.saturating_sub(1));
         let (owner, leg) = (self.route.owner(), self.leg_mut(party));
         (leg.inbound_trunk, leg.permit) = trunk.unzip();
         let accept = engine::Accept {
@@ -106,6 +108,21 @@ impl Task<'_> {
             self.context.engine.refuse(incoming.id, 503);
             self.fail(at, party, EndKind::NoRoom, "failed to accept the call");
         }
+    }
+
+    /// Lets the hub recognise this leg if a carrier diverts it back to the inbound number.
+    pub(crate) fn note_forward(&mut self, party: Party) {
+        let centre =
+            self.centre.as_ref().filter(|_| self.leg(Party::FIRST).inbound_trunk.is_some());
+        let forward = centre.zip(self.leg(party).route.as_ref()).and_then(|(centre, route)| {
+            Some(self.context.hub.forwards.add(Forward {
+                hotline: centre.caller_id.clone()?,
+                caller: Number::parse_dialable(&centre.customer).ok(),
+                from: route.from.clone(),
+                to: route.to.clone(),
+            }))
+        });
+        self.leg_mut(party).forward = forward;
     }
 
     /// Rings an agent's SIP phone or WebPhone, which takes no trunk channel.
@@ -133,6 +150,7 @@ impl Task<'_> {
             page,
             from,
             auto_answer: leg.auto_answer,
+            max_forwards: self.max_forwards,
         };
         leg.place = Place::Engine;
         if !self.engine.command(engine::Command::DialPhone(Box::new(dial))).await {

@@ -3,7 +3,9 @@
 use std::net::SocketAddr;
 use std::time::Instant;
 
-use yunling_switch_contract::{Codec, Incoming, IncomingId, SessionTimer, Source, SrtpMode};
+use yunling_switch_contract::{
+    Codec, Incoming, IncomingId, MAX_FORWARDS, SessionTimer, Source, SrtpMode,
+};
 
 use super::transaction::InviteServer;
 use crate::sdp::{Session, Unusable, take_offer};
@@ -94,6 +96,10 @@ impl InviteServer {
             asserted_user: user("P-Asserted-Identity"),
             remote_party_user: user("Remote-Party-ID"),
             is_private,
+            max_forwards: invite
+                .header("Max-Forwards")
+                .and_then(|hops| hops.parse::<u8>().ok())
+                .map_or(MAX_FORWARDS, |hops| hops.min(MAX_FORWARDS)),
             dialog: self.dialog(),
         }
     }

@@ -1,0 +1,77 @@
+//! Detects forwarding loops that Max-Forwards cannot stop, because a carrier resets it.
+
+use std::sync::{Arc, Weak};
+
+use parking_lot::Mutex;
+use yunling_domain::Number;
+
+/// An outbound leg that rings for an inbound call.
+pub(crate) struct Forward {
+    /// The inbound number that was called.
+    pub(crate) hotline: Number,
+    /// The inbound call's caller.
+    pub(crate) caller: Option<Number>,
+    /// The leg's caller ID.
+    pub(crate) from: Number,
+    pub(crate) to: Number,
+}
+
+/// The forwards that ring on this node. Each belongs to its leg, and ends when that drops it.
+#[derive(Default)]
+pub(crate) struct Forwards(Mutex<Vec<Weak<Forward>>>);
+
+impl Forwards {
+    pub(crate) fn add(&self, forward: Forward) -> Arc<Forward> {
+        let (forward, mut all) = (Arc::new(forward), self.0.lock());
+        all.retain(|other| other.strong_count() > 0);
+        all.push(Arc::downgrade(&forward));
+        forward
+    }
+
+    /// Whether a call from `caller` to `hotline` is one of our own forwards, diverted back.
+    pub(super) fn is_loop(&self, hotline: &Number, caller: &Number) -> bool {
+        let all: Vec<_> = self.0.lock().iter().filter_map(Weak::upgrade).collect();
+        // If the carrier shows the diverting phone, or the loop passes another inbound number,
+        // it is recognised in its second round.
+        let is_ours = all.iter().any(|forward| forward.from == *caller || forward.to == *caller);
+        all.iter().filter(|forward| forward.hotline == *hotline).any(|forward| {
+            forward.from == *caller || (is_ours && forward.caller.as_ref() == Some(caller))
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #![expect(clippy::unwrap_used, reason = "tests")]
+
+    use super::*;
+
+    fn number(last: u8) -> Number {
+        Number::parse_dialable(&format!("0108000100{last}")).unwrap()
+    }
+
+    #[test]
+    fn only_our_own_forwards_are_loops() {
+        // Forwards as [hotline, caller, from, to]; then a call to hotline 1.
+        let cases: [(&str, &[[u8; 4]], u8, bool); 7] = [
+            ("our caller ID", &[[1, 9, 1, 5]], 1, true),
+            ("another customer", &[[1, 9, 1, 5]], 8, false),
+            ("a second call of a switchboard", &[[1, 9, 1, 5]], 9, false),
+            ("the diverting phone, first round", &[[1, 9, 1, 5]], 5, false),
+            ("the diverting phone, second round", &[[1, 9, 1, 5], [1, 5, 1, 5]], 5, true),
+            ("another hotline's forward", &[[2, 9, 2, 6]], 2, false),
+            ("two hotlines, second round", &[[2, 9, 2, 6], [1, 2, 1, 5]], 2, true),
+        ];
+        for (name, ringing, caller, expected) in cases {
+            let forwards = Forwards::default();
+            let add = |numbers: &[u8; 4]| {
+                let [hotline, caller, from, to] = numbers.map(number);
+                forwards.add(Forward { hotline, caller: Some(caller), from, to })
+            };
+            let legs: Vec<_> = ringing.iter().map(add).collect();
+            assert_eq!(forwards.is_loop(&number(1), &number(caller)), expected, "{name}");
+            drop(legs);
+            assert!(!forwards.is_loop(&number(1), &number(caller)), "{name}, once answered");
+        }
+    }
+}
