@@ -106,9 +106,10 @@ pub fn pause_reason(reason: Option<&str>) -> Option<AnyView> {
             "语音合成未配置或配置有误，请联系平台运营方修复后继续",
             "Text to speech is not set up correctly. Resume once the platform operator has fixed it",
         ),
-        "speech_unavailable" => {
-            t("语音合成服务不可用，恢复后可继续", "Text to speech is unavailable. Resume once it is back")
-        }
+        "speech_unavailable" => t(
+            "语音合成服务不可用，恢复后可继续",
+            "Text to speech is unavailable. Resume once it is back",
+        ),
         other => other,
     };
     Some(view! { <small class="soft">{text.to_owned()}</small> }.into_any())
@@ -132,7 +133,8 @@ fn state(one: &CampaignSummary) -> AnyView {
         let to = crate::address::href(&format!("/campaigns/{}", part(pattern)));
         view! { <small><a href=to>{t("所属定期任务", "Recurring campaign")}</a></small> }
     });
-    view! { <span class="stack">{state_of(&one.state)}{reason}{next}{skipped}{pattern}</span> }.into_any()
+    view! { <span class="stack">{state_of(&one.state)}{reason}{next}{skipped}{pattern}</span> }
+        .into_any()
 }
 
 /// What the numbers of a campaign came to.

@@ -118,7 +118,7 @@ pub(super) async fn outcome_with(
                 "10004" => "lower".to_owned(),
                 _ => "refused".to_owned(),
             },
-            _ => got.text,
+            _ => got.body["statusmsg"].as_str().unwrap_or(&got.text).to_owned(),
         }
     } else {
         match got.status {

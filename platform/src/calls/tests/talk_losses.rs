@@ -243,7 +243,7 @@ async fn a_call_that_ends_before_its_recording_starts_leaves_no_failed_recording
     exchange.rig.until("no recording", is_gone).await;
 }
 
-/// Whoever has picked up is heard at once, however long the database takes to note a recording.
+/// The parties hear each other at once, however long the database takes to store the recording's row.
 #[tokio::test]
 async fn nobody_waits_for_a_recording_to_be_noted() {
     let exchange = Exchange::open().await;

@@ -111,11 +111,13 @@ fn a_web_phone_with_auto_answer_connects_after_a_tone() {
 
 #[test]
 fn a_colleague_cannot_open_a_web_phone_without_a_tone() {
-    for op in ["consult agentNo=b", "transfer agentNo=b"] {
+    use crate::conversation::{Output, Segment};
+    for (op, heard) in [("consult agentNo=b", "b=a"), ("transfer agentNo=b", "b=c0")] {
         let b = json!({"auto_answer": true, "phone": "browser", "queues": {}});
         let mut rig = Rig::queue(json!({}), json!({"a": {}, "b": b}));
-        rig.call("q").answer("a").op("a", op).answer("b").hears("b=Beep");
-        rig.after(1).hears(if op.starts_with("consult") { "b=a" } else { "b=c0" });
+        rig.call("q").answer("a").op("a", op).answer("b").hears(heard);
+        let tone = Output::Announce { party: rig.phone("b").party, what: Segment::Beep };
+        assert!(rig.calls[0].outputs.contains(&tone), "{op}");
     }
 }
 
