@@ -86,14 +86,16 @@ fn each_side_has_its_channel_in_step_and_without_a_gap() {
 
 #[test]
 fn what_arrives_while_the_shard_stalls_is_recorded() {
-    // A try in which this thread was paused too, and so sent less, proves nothing.
-    for _ in 0..20 {
+    // A try in which this thread was paused too proves nothing.
+    for _ in 0..50 {
         let folder = tempfile::tempdir().unwrap();
         let (file, rig) = (folder.path().join("a.wav"), Rig::new(1));
         let (leg, mut peer) = connected(&rig, "a");
         assert!(rig.plane.record(recording(1, &file)));
         let gate = rig.gate.lock().unwrap();
-        leg.play(PlayId(1), vec![PlayItem::Mark(GATE_MARK)], PlayMode::Once);
+        // The end of the silence shows that the shard's clock has passed the last packet.
+        let items = vec![PlayItem::Mark(GATE_MARK), PlayItem::Silence { ms: 400 }];
+        leg.play(PlayId(1), items, PlayMode::Once);
         assert!(matches!(rig.kind(), EventKind::PlayMark { .. }));
         let began = Instant::now();
         let mut most_late = Duration::ZERO;
@@ -104,10 +106,9 @@ fn what_arrives_while_the_shard_stalls_is_recorded() {
         }
         drop(gate);
         rig.expect_finished(PlayId(1), PlayEnd::Completed);
-        std::thread::sleep(Duration::from_millis(150));
         rig.plane.stop_recording(Owner(7), RecordingId(1));
         assert!(matches!(rig.kind(), EventKind::Recorded { failure: None, .. }));
-        if most_late < Duration::from_millis(30) && began.elapsed() < Duration::from_millis(800) {
+        if most_late < Duration::from_millis(30) && began.elapsed() < Duration::from_secs(1) {
             let (first, last, is_whole) = stretch(&samples(&file).0, 6_000);
             assert!(is_whole && last - first >= 19 * 160, "{first} to {last}");
             return;

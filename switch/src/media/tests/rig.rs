@@ -178,7 +178,13 @@ impl Peer {
     /// The next packet, if one comes before the socket's time is out.
     pub(super) fn try_receive(&self) -> Option<Got> {
         let mut buffer = [0; 2_000];
-        let length = self.rtp.recv(&mut buffer).ok()?;
+        let length = loop {
+            match self.rtp.recv(&mut buffer) {
+                // A process that is stopped and continued is interrupted in a read with a timeout.
+                Err(error) if error.kind() == std::io::ErrorKind::Interrupted => {}
+                received => break received.ok()?,
+            }
+        };
         let packet = rtp::parse(&buffer[..length]).expect("it is RTP");
         Some(Got {
             header: Header {
