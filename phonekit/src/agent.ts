@@ -1,16 +1,17 @@
 import { Connection, REPLY_MS } from "./connection.js";
 import { Failure, failureReply, SUCCESS, success, WARNINGS, within } from "./errors.js";
 import { serverUrl, type AuthData, type Params, type ServerEvent } from "./protocol.js";
-import { initialState, isBusy, reduce, type AgentState } from "./state.js";
+import { currentConversation, initialState, isBusy, isIncoming, reduce, statusTimers, type AgentState } from "./state.js";
+import { CallTarget } from "./target.js";
 import type { Snapshot } from "./toolbar/messages.js";
 import type { Events, InitialParams, Lang, Reply, WarningEvent } from "./types.js";
-import { checkMicrophone } from "./webphone/devices.js";
 import { WebPhone } from "./webphone/phone.js";
 
 const WEB_PHONE = "3";
 const NEEDS_PHONE = ["callOut", "answer", "monitor", "whisper", "barge"];
 const STATUS_CHANGES = ["ready", "pause", "logout"];
 const PREPARE_MS = 8000;
+const RETEST_MS = 1000;
 
 export interface Host {
   page: string;
@@ -28,9 +29,11 @@ export class Agent {
   private readonly connection: Connection;
   private readonly warnings = new Map<WarningEvent["name"], string>();
   private readonly lifetime = new AbortController();
+  private readonly target = new CallTarget();
   private state?: AgentState;
   private error?: string;
   private logins = 0;
+  private isDialling = false;
   private started?: (reply: Reply<object>) => void;
 
   constructor(readonly params: InitialParams, private readonly host: Host) {
@@ -46,10 +49,16 @@ export class Agent {
       authenticated: (data) => this.authenticated(data),
       renewed: (password, iceServers) => this.phone.heartbeat(password, iceServers),
       event: (event) => this.receive(event),
+      replayed: (data, at) => this.update((state) => ({ ...state, ...statusTimers(data, at) })),
       stopped: (reason) => this.stopped(reason),
     });
     const ringtone = new URL("../res/ringtone.wav", host.scriptUrl || `${this.server.href}PhoneKit/js/`);
-    this.phone = new WebPhone(ringtone.href, this.connection, (name, isActive) => this.warn(name, isActive));
+    this.phone = new WebPhone(ringtone.href, this.connection, {
+      warn: (name, isActive) => this.warn(name, isActive),
+      changed: () => host.changed(),
+      isDialling: () => this.isDialling,
+      isConnected: () => this.state?.call?.callState === "connected",
+    });
   }
 
   async start(): Promise<Reply<object>> {
@@ -58,7 +67,8 @@ export class Agent {
     document.addEventListener("resume", () => this.connection.probe(), options);
     for (const gesture of ["click", "keydown"]) window.addEventListener(gesture, () => this.phone.speaker.unblock(), options);
     const reply = new Promise<Reply<object>>((resolve) => (this.started = resolve));
-    this.connection.open();
+    // React's StrictMode calls `destroy` straight away, and browsers log a socket that is closed while it connects.
+    queueMicrotask(() => this.lifetime.signal.aborted || this.connection.open());
     this.host.changed();
     return within(REPLY_MS, reply).catch((error: Failure) => {
       this.stopped(error);
@@ -75,28 +85,63 @@ export class Agent {
   snapshot(): Snapshot {
     const { state, error } = this;
     const warning = [...this.warnings.values()].pop();
-    return { lang: this.host.lang, agentNo: String(this.params.agentNo), isOnline: this.connection.isOnline, state, error, warning };
+    return { lang: this.host.lang, agentNo: String(this.params.agentNo), isOnline: this.connection.isOnline, state, error, warning, audio: this.audio };
   }
 
-  async perform(op: string, params: Params): Promise<Reply<object>> {
-    if (op === "answer" && this.phone.call?.isUnanswered) {
-      await this.phone.call.answer();
-      return success();
+  async perform(op: string, given: Params): Promise<Reply<object>> {
+    const current = currentConversation(this.state);
+    const params = this.target.address(op, given, current, Date.now());
+    if (op === "answer" && params.conversationSid === current) {
+      if (this.phone.call?.isUnanswered) return this.phone.call.answer().then(() => success());
+      // The server would start the call's audio again.
+      if (this.audio === "connecting") throw new Failure("notRinging");
     }
     if (!this.connection.isOnline) throw new Failure("disconnected");
     if (op === "login" && String(params.phoneType) === WEB_PHONE) return this.loginWebPhone(params);
-    if (this.usesWebPhone && !this.phone.isAttached) {
-      if (NEEDS_PHONE.includes(op)) await within(PREPARE_MS, this.phone.connect());
-      // The server pauses an agent who is ready before the page attaches. All three wait, to stay in order.
-      if (STATUS_CHANGES.includes(op)) await within(PREPARE_MS, this.phone.connect()).catch(() => undefined);
+    if (this.usesWebPhone && (!this.phone.isAttached || !this.phone.microphone.isAvailable)) await this.preparePhone(op);
+    if (op === "callOut") return this.callOut(params);
+    if (op === "disposition") return this.setDisposition(params);
+    return this.connection.request(op, params);
+  }
+
+  private async preparePhone(op: string): Promise<void> {
+    const isStatusChange = STATUS_CHANGES.includes(op);
+    if (!isStatusChange && !NEEDS_PHONE.includes(op)) return;
+    const { phone } = this;
+    // The microphone may work again. If it does not, the server decides, because another page may have one.
+    if (!phone.microphone.isAvailable) await within(RETEST_MS, phone.microphone.test()).catch(() => undefined);
+    if (phone.isAttached) return;
+    // The server pauses an agent who is ready before the page attaches. All three status changes wait, to stay in order.
+    await within(PREPARE_MS, phone.connect()).catch((error: unknown) => isStatusChange || Promise.reject(error));
+  }
+
+  private async callOut(params: Params): Promise<Reply> {
+    const wasDialling = this.isDialling;
+    let reply: Reply | undefined;
+    this.isDialling = !isBusy(this.state);
+    try {
+      return (reply = await this.connection.request("callOut", params));
+    } finally {
+      if (reply?.statusCode !== SUCCESS) this.isDialling &&= wasDialling;
     }
-    const reply = await this.connection.request(op, params);
-    // A disposition has no event.
-    if (op === "disposition" && reply.statusCode === SUCCESS && this.state) {
-      this.state.disposition = String(params.disposition);
-      this.host.changed();
-    }
+  }
+
+  private async setDisposition(params: Params): Promise<Reply> {
+    const { call, lastCall } = this.state ?? {};
+    const conversationSid = String(params.conversationSid ?? (call?.callState === "connected" ? call : lastCall)?.conversationSid);
+    const reply = await this.connection.request("disposition", params);
+    // An older server sends no event.
+    const data = { conversationSid, disposition: String(params.disposition) };
+    if (reply.statusCode === SUCCESS) this.update((state) => reduce(state, { name: "disposition", data }, Date.now()));
     return reply;
+  }
+
+  private get audio(): Snapshot["audio"] {
+    const { call } = this.phone;
+    if (!call) return undefined;
+    if (call.isRinging) return "ringing";
+    const event = this.state?.call;
+    return this.isDialling || (isIncoming(event) && event?.eventName !== "answered") ? "connecting" : undefined;
   }
 
   private get usesWebPhone(): boolean {
@@ -108,7 +153,7 @@ export class Agent {
     let reply: Reply | undefined;
     this.logins++;
     try {
-      await checkMicrophone();
+      await this.phone.microphone.test();
       if (!this.connection.isOnline) throw new Failure("disconnected");
       await within(deadline - Date.now(), this.phone.connect());
       reply = await this.connection.request("login", params);
@@ -125,21 +170,30 @@ export class Agent {
     if (!previous || data.isReplayed !== "1") {
       this.state = initialState(data, Date.now());
       if (previous) this.emit("warning", { name: "eventsLost", message: WARNINGS.eventsLost[this.host.lang], isActive: "1" });
+      this.isDialling = false;
       if (isBusy(previous)) this.releaseAudio();
     }
     this.phone.configure(data);
     this.syncPhone();
     const { phoneType, workStatus, pstnNumber, sipNumber, sipPwd, wsAddr, agentName, pauseCause, isSupervisor } = data;
-    this.started?.(success({ phoneType, workStatus, pstnNumber, sipNumber, sipPwd, wsAddr, agentName, pauseCause, isSupervisor }));
+    const { statusSeconds = "", wrapUpSeconds = "", lastCall = "", lastDisposition = "" } = data;
+    const history = { statusSeconds, wrapUpSeconds, lastCall, lastDisposition };
+    this.started?.(success({ phoneType, workStatus, pstnNumber, sipNumber, sipPwd, wsAddr, agentName, pauseCause, isSupervisor, ...history }));
   }
 
   private receive(event: ServerEvent): void {
     if (!this.state) return;
     const wasBusy = isBusy(this.state);
     this.state = reduce(this.state, event, Date.now());
+    if (event.name === "call") this.isDialling = false;
     if (wasBusy && !isBusy(this.state)) this.releaseAudio();
     this.syncPhone();
     this.emit(event.name, event.data);
+  }
+
+  private update(change: (state: AgentState) => AgentState): void {
+    if (this.state) this.state = change(this.state);
+    this.host.changed();
   }
 
   /** Covers a lost BYE. Waits, because the next call's INVITE can overtake this call's last event. */
@@ -151,6 +205,7 @@ export class Agent {
 
   private syncPhone(): void {
     if (this.error) return;
+    this.warn("noAudio", this.usesWebPhone && this.state?.pauseCause === "no_audio");
     if (!this.usesWebPhone) {
       if (this.logins === 0) this.phone.stop();
     } else if (!this.phone.isAttached) this.phone.maintain();
@@ -162,6 +217,7 @@ export class Agent {
     this.state = undefined;
     this.connection.close();
     this.phone.stop();
+    this.warn("noAudio", false);
     this.started?.(reply);
   }
 

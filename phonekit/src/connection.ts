@@ -20,6 +20,8 @@ export interface Listener {
   authenticated(data: AuthData): void;
   renewed(sipPwd: string, iceServers?: RTCIceServer[]): void;
   event(event: ServerEvent): void;
+  /** The missed events have been delivered. `data` is the reply to `auth`, which arrived at the time `at`. */
+  replayed(data: AuthData, at: number): void;
   /** The connection has closed and will not be retried. */
   stopped(reason: Reply | Failure): void;
 }
@@ -33,6 +35,7 @@ export class Connection {
   private retries = 0;
   private timer?: ReturnType<typeof setTimeout>;
   private resume?: { token: string; renewedAt: number; stream: string; after: number };
+  private replay?: { data: AuthData; at: number };
 
   constructor(
     private readonly server: URL,
@@ -112,6 +115,7 @@ export class Connection {
     const data = reply.data as unknown as AuthData;
     const after = resume && data.isReplayed === "1" ? resume.after : Number(data.seq);
     this.resume = { token: data.resumeToken, renewedAt: Date.now(), stream: data.stream, after };
+    this.replay = after < Number(data.seq) ? { data, at: Date.now() } : undefined;
     this.phase = "online";
     this.retries = 0;
     this.listener.authenticated(data);
@@ -128,6 +132,7 @@ export class Connection {
       if (message.seq <= this.resume.after && message.event.data.isResumed !== "1") return;
       this.resume.after = Math.max(this.resume.after, message.seq);
       this.listener.event(message.event);
+      if (this.replay && message.seq === Number(this.replay.data.seq)) this.listener.replayed(this.replay.data, this.replay.at);
     }
   }
 

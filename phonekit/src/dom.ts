@@ -6,3 +6,7 @@ export function element<T extends HTMLElement = HTMLElement>(id: string): T {
 export function setText(node: Element, text: string): void {
   if (node.textContent !== text) node.textContent = text;
 }
+
+export function isVisible(node: Element): boolean {
+  return !node.closest("[hidden]");
+}

@@ -21,6 +21,8 @@ export const WARNINGS = {
   network: { zh: "网络质量差，通话可能断续", en: "Poor network quality. Audio may break up" },
   media: { zh: "语音中断，正在恢复", en: "Audio was interrupted. Reconnecting" },
   microphone: { zh: "麦克风不可用，请检查设备和权限", en: "Microphone unavailable. Check the device and permission" },
+  noAudio: { zh: "语音无法连通服务器，请检查网络或防火墙", en: "Audio cannot reach the server. Check the network or firewall" },
+  playback: { zh: "无法播放声音，请检查扬声器", en: "Sound cannot be played. Check the speaker" },
   registration: { zh: "网页电话未注册，正在重试", en: "WebPhone is not registered. Retrying" },
   autoplay: { zh: "浏览器已阻止播放声音，请点击页面", en: "The browser blocked sound. Click the page to enable it" },
   eventsLost: { zh: "连接已恢复，断线期间的事件可能丢失", en: "Reconnected. Some events may have been missed" },

@@ -7,6 +7,8 @@ import type { Events, InitialParams, Lang, PhoneKitApi, Reply } from "./types.js
 import { chooseDevices, listDevices } from "./webphone/devices.js";
 
 const TOOLBAR_FUNCTIONS: string[] = [...OPERATIONS, "getDevices", "setDevices"];
+/** Not initialized, invalid parameter. */
+const MISUSE_CODES = ["90001", "90002"];
 const PUBLISHED_HANDLERS: Partial<Record<keyof Events, keyof InitialParams>> = {
   call: "onCallEvent",
   status: "onStatusEvent",
@@ -22,6 +24,15 @@ function notify(handler: unknown, value: unknown): void {
   }
 }
 
+function isSameAgent(one: InitialParams, other: InitialParams): boolean {
+  return (["url", "appSid", "agentNo"] as const).every((field) => String(one[field]) === String(other[field]));
+}
+
+/** Matches DOM events from any frame, and the wrappers of React and jQuery. */
+function isEvent(value: unknown): boolean {
+  return isRecord(value) && typeof value.preventDefault === "function";
+}
+
 function language(wanted: unknown): Lang {
   return /^zh/i.test(String(wanted || globalThis.document?.documentElement.lang || "zh")) ? "zh" : "en";
 }
@@ -30,6 +41,7 @@ function language(wanted: unknown): Lang {
 export function createPhoneKit(scriptUrl?: string): PhoneKitApi {
   const handlers = new Map([...SERVER_EVENTS, "conn", "warning"].map((name) => [name, new Set<unknown>()]));
   let agent: Agent | undefined;
+  let started: Promise<Reply<object>> | undefined;
   let toolbars: ToolbarHost | undefined;
   let page: string | undefined;
 
@@ -38,13 +50,15 @@ export function createPhoneKit(scriptUrl?: string): PhoneKitApi {
     for (const handler of [published && agent?.params[published], ...(handlers.get(name) ?? [])]) notify(handler, event);
   }
 
-  function initial(params: InitialParams): Promise<Reply<object>> {
+  async function initial(params: InitialParams): Promise<Reply<object>> {
     page ??= crypto.getRandomValues(new Uint32Array(4)).join("-");
     toolbars ??= new ToolbarHost(() => agent, fromToolbar);
     const next = new Agent(params, { page, scriptUrl, lang: language(params.lang), emit, changed: () => toolbars?.publish() });
     agent?.destroy();
     agent = next;
-    return agent.start();
+    const reply = await (started = next.start());
+    // React's StrictMode runs `initial`, `destroy` and `initial` in a row. The first shares the second's outcome.
+    return agent && agent !== next && isSameAgent(agent.params, params) ? started : reply;
   }
 
   function fromToolbar(op: string, params: unknown): Promise<Reply<object>> | undefined {
@@ -80,8 +94,10 @@ export function createPhoneKit(scriptUrl?: string): PhoneKitApi {
     const [params, callback] = typeof first === "function" ? [{}, first] : [first ?? {}, second];
     const lang = language((isRecord(params) && params.lang) || agent?.params.lang);
     // `button.onclick = PhoneKit.hangup` passes the click event.
-    const work = perform(op, params instanceof Event ? {} : params);
+    const work = perform(op, isEvent(params) ? {} : params);
     const reply = await within(REPLY_MS, work).catch((error: unknown) => failureReply(error, lang));
+    // A programming error would otherwise go unnoticed.
+    if (!callback && MISUSE_CODES.includes(reply.statusCode)) console.warn(`PhoneKit.${op}: ${reply.statusMsg} (${reply.statusCode})`);
     notify(callback, reply);
     return reply;
   }

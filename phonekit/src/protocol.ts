@@ -7,7 +7,7 @@ export const OPERATIONS = [
   "mute", "unmute", "transfer", "consult", "consultCancel", "consultComplete", "conference",
   "monitor", "whisper", "barge", "sendDtmf", "disposition",
 ] as const;
-export const SERVER_EVENTS = ["status", "call", "hold", "mute", "conference", "control", "supervise"] as const;
+export const SERVER_EVENTS = ["status", "call", "hold", "mute", "conference", "control", "supervise", "parties", "disposition"] as const;
 
 type Name = (typeof SERVER_EVENTS)[number];
 export type Params = Record<string, unknown>;
@@ -32,14 +32,17 @@ export function isRecord(value: unknown): value is Params {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Ignores unknown messages, so an old copy of PhoneKit works with a newer server. */
-export function parseMessage(text: string): Message | undefined {
-  let value: unknown;
+export function parseJson(text = ""): unknown {
   try {
-    value = JSON.parse(text);
+    return JSON.parse(text);
   } catch {
     return undefined;
   }
+}
+
+/** Ignores unknown messages, so an old copy of PhoneKit works with a newer server. */
+export function parseMessage(text: string): Message | undefined {
+  const value = parseJson(text);
   if (!isRecord(value)) return undefined;
   const { type, id, seq, name, statusCode, statusMsg = "", data } = value;
   if (type === "ping") return { type };

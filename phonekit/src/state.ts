@@ -1,6 +1,6 @@
 // The agent's state, derived from server events. It holds no credentials: toolbars receive it.
-import type { ServerEvent } from "./protocol.js";
-import type { CallEvent, InitialData, StatusEvent, SuperviseEvent } from "./types.js";
+import { isRecord, parseJson, type ServerEvent } from "./protocol.js";
+import type { CallEvent, InitialData, Party, StatusEvent, SuperviseEvent } from "./types.js";
 
 export interface AgentState {
   agentName: string;
@@ -21,15 +21,41 @@ export interface AgentState {
   isConference?: boolean;
   /** The agent may hold, transfer and consult once the call is connected. */
   canControl?: boolean;
+  /** Absent until the call has had a third party. */
+  parties?: Party[];
   disposition?: string;
+  lastDisposition?: string;
 }
 
-const NO_CALL = { call: undefined, callSince: undefined, secondCall: undefined, isHeld: false, isMuted: false, isConference: false };
+const NO_CALL = {
+  call: undefined, callSince: undefined, secondCall: undefined, parties: undefined, disposition: undefined,
+  isHeld: false, isMuted: false, isConference: false,
+};
 
 export function initialState(data: InitialData, now: number): AgentState {
-  const { agentName, phoneType, pauseCause } = data;
+  const { agentName, phoneType, pauseCause, lastDisposition } = data;
   const workStatus = ({ 0: "", 1: "ready", 2: "pause" } as const)[data.workStatus];
-  return { agentName, phoneType, pauseCause, workStatus, isSupervisor: data.isSupervisor === "1", statusSince: now };
+  const last = parseJson(data.lastCall);
+  const lastCall = isRecord(last) ? (last as unknown as CallEvent) : undefined;
+  const isSupervisor = data.isSupervisor === "1";
+  return { agentName, phoneType, pauseCause, workStatus, isSupervisor, lastCall, lastDisposition, statusSince: now, ...statusTimers(data, now) };
+}
+
+/** The server's timers, if it sends them. */
+export function statusTimers({ statusSeconds, wrapUpSeconds }: InitialData, now: number): Partial<AgentState> {
+  if (!statusSeconds) return {};
+  return { statusSince: now - Number(statusSeconds) * 1000, wrapupUntil: wrapUpSeconds ? now + Number(wrapUpSeconds) * 1000 : undefined };
+}
+
+export function currentConversation(state?: AgentState): string | undefined {
+  return (state?.call ?? state?.supervision)?.conversationSid;
+}
+
+export function isIncoming(call?: CallEvent): boolean {
+  if (call?.callState !== "ringing") return false;
+  if (call.callSubtype !== "2") return ["3", "4"].includes(call.callSubtype);
+  // Subtype 2 is also the agent's own phone during callOut, which has no other agent.
+  return ["1", "2"].includes(call.callType) || Boolean(call.coAgentNo);
 }
 
 export function isBusy(state?: AgentState): boolean {
@@ -57,6 +83,17 @@ export function reduce(state: AgentState, { name, data }: ServerEvent, now: numb
       return { ...state, isConference: true };
     case "control":
       return { ...state, canControl: true };
+    case "parties": {
+      const parties = parseJson(data.parties);
+      if (!Array.isArray(parties) || data.conversationSid !== currentConversation(state)) return state;
+      return { ...state, parties: parties.filter(isRecord) as unknown as Party[] };
+    }
+    case "disposition":
+      return {
+        ...state,
+        ...(data.conversationSid === state.call?.conversationSid && { disposition: data.disposition }),
+        ...(data.conversationSid === state.lastCall?.conversationSid && { lastDisposition: data.disposition }),
+      };
     case "supervise":
       if (data.state === "ended") return { ...state, ...NO_CALL, supervision: undefined };
       return { ...state, supervision: data, callSince: state.callSince ?? now };
@@ -65,7 +102,7 @@ export function reduce(state: AgentState, { name, data }: ServerEvent, now: numb
 
 function reduceCall(state: AgentState, event: CallEvent, now: number): AgentState {
   const { call } = state;
-  if (event.callState === "idle") return { ...state, ...NO_CALL, lastCall: event, statusSince: now };
+  if (event.callState === "idle") return { ...state, ...NO_CALL, lastCall: event, lastDisposition: state.disposition, statusSince: now };
   const hasEnded = event.eventName === "completed" || event.eventName === "failed";
   // Subtype 3 also reports a transfer to this agent, directly or after being consulted.
   const isTransferOut =
@@ -75,5 +112,5 @@ function reduceCall(state: AgentState, event: CallEvent, now: number): AgentStat
   }
   const callSince = call?.callState === event.callState ? state.callSince : now - (Number(event.connectedSeconds) || 0) * 1000;
   const canControl = event.canControl !== "0" && event.callSubtype !== "4";
-  return { ...state, call: event, callSince, canControl, disposition: call && state.disposition };
+  return { ...state, call: event, callSince, canControl };
 }

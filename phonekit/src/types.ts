@@ -40,6 +40,13 @@ export interface InitialData {
   agentName: string;
   pauseCause: string;
   isSupervisor: Flag;
+  /** Seconds since the current pause, readiness or wrap-up began. Older servers omit this and the next three. */
+  statusSeconds?: string;
+  /** Seconds of wrap-up left. */
+  wrapUpSeconds?: string;
+  /** The final `CallEvent` of the last call, as JSON text. */
+  lastCall?: string;
+  lastDisposition?: string;
 }
 
 export type ConnEvent = "connected" | "disconnected" | "connect_fail" | "auth_fail" | "auth_succ";
@@ -65,6 +72,8 @@ export interface CallEvent {
   conversationSid: string;
   callSid: string;
   failedCause: "failed" | "no-answer" | "canceled" | "time-out" | "";
+  /** On `failed`: `agent` if the agent's own phone failed, `other` if the called party did. */
+  failedSide?: "agent" | "other" | "";
   completedCause: "time-limit" | "";
   /** 1: inbound. 2: back-end outbound. 3: dialled on the phone. 4: click-to-dial. */
   callType: "1" | "2" | "3" | "4";
@@ -87,9 +96,9 @@ export interface CallEvent {
   /** What the flow collected, as JSON text. */
   variables: string;
   isHeld: Flag;
-  /** `1` when the event is repeated for a page that joins during the call. */
   /** `0` if the call cannot be held or transferred: a click-to-dial, or a call to a colleague. */
   canControl: Flag;
+  /** `1` when the event is repeated for a page that joins during the call. */
   isResumed: Flag;
   connectedSeconds: string;
 }
@@ -101,8 +110,21 @@ export interface SuperviseEvent {
   conversationSid: string;
 }
 
+/** Someone in the call other than this agent. */
+export interface Party {
+  kind: "customer" | "agent" | "number";
+  agentNo?: string;
+  agentName?: string;
+  /** An outside number. The customer's is in the call event. */
+  number?: string;
+  /** `talking`: this agent and the party hear each other. */
+  state: "ringing" | "talking" | "held";
+  /** `1` if the customer hears the party. */
+  isWithCustomer: Flag;
+}
+
 export interface WarningEvent {
-  name: "network" | "media" | "microphone" | "registration" | "autoplay" | "eventsLost";
+  name: "network" | "media" | "microphone" | "registration" | "autoplay" | "eventsLost" | "noAudio" | "playback";
   message: string;
   /** `0` when the condition has cleared. */
   isActive: Flag;
@@ -118,6 +140,9 @@ export interface Events {
   /** The other agent has left the conference, so this one controls the call. */
   control: { conversationSid: string };
   supervise: SuperviseEvent;
+  /** Sent once a call has had a third party. `parties` is a list of `Party` as JSON text, the customer first. */
+  parties: { conversationSid: string; parties: string };
+  disposition: { conversationSid: string; disposition: string };
   warning: WarningEvent;
 }
 
@@ -135,15 +160,19 @@ export interface Devices extends DeviceChoice {
   speakers: Device[];
 }
 
-type Action<Data = Record<string, string>> = (callback?: Callback<Data>) => Promise<Reply<Data>>;
+/** Also works as an event handler. */
+type Action<Data = Record<string, string>> = (callback?: Callback<Data> | { preventDefault(): void }) => Promise<Reply<Data>>;
 type Operation<Params, Data = Record<string, string>> = (params: Params, callback?: Callback<Data>) => Promise<Reply<Data>>;
+/** Fails with 22012 unless `conversationSid` is the current call. It defaults to the call that the page knows of. */
+type CallOperation<Params = object> = Operation<Params & { conversationSid?: string }>;
+type CallAction = CallOperation & Action;
 
 /** Each function calls its callback once, within 10 s, and resolves to the same reply. */
 export interface PhoneKitApi {
   /** Connects and authenticates, replacing any earlier connection. */
   initial: Operation<InitialParams, InitialData>;
   init: Operation<InitialParams, InitialData>;
-  /** Closes this page's sockets and audio. The agent stays signed in. */
+  /** Closes this page's sockets and audio. The agent stays signed in, and a caller hears silence. */
   destroy: Action;
   /** `workStatus` is 1 (ready, the default) or 2 (not ready). */
   login: Operation<{ phoneType: PhoneType | 1 | 2 | 3; workStatus?: "1" | "2" | 1 | 2 }>;
@@ -151,26 +180,26 @@ export interface PhoneKitApi {
   ready: Action;
   pause: Action & Operation<{ pauseCause?: string; description?: string }>;
   callOut: Operation<{ userNumber: Scalar; userData?: Scalar }, { conversationSid: string }>;
-  answer: Action;
+  answer: CallAction;
   /** Ends, rejects or cancels a call, or stops supervising. */
-  hangup: Action;
+  hangup: CallAction;
   /** Connects the caller to a SIP phone that answered automatically. */
-  bridge: Action;
-  holdCall: Action;
-  retrieveCall: Action;
-  mute: Action;
-  unmute: Action;
-  transfer: Operation<{ agentNo: Scalar } | { number: Scalar } | { queue: string } | { flow: string }>;
-  consult: Operation<{ agentNo: Scalar } | { number: Scalar }>;
-  consultCancel: Action;
-  consultComplete: Action;
-  conference: Action;
+  bridge: CallAction;
+  holdCall: CallAction;
+  retrieveCall: CallAction;
+  mute: CallAction;
+  unmute: CallAction;
+  transfer: CallOperation<{ agentNo: Scalar } | { number: Scalar } | { queue: string } | { flow: string }>;
+  consult: CallOperation<{ agentNo: Scalar } | { number: Scalar }>;
+  consultCancel: CallAction;
+  consultComplete: CallAction;
+  conference: CallAction;
   monitor: Operation<{ agentNo: Scalar }>;
   whisper: Operation<{ agentNo: Scalar }>;
   barge: Operation<{ agentNo: Scalar }>;
-  sendDtmf: Operation<{ digits: Scalar }>;
-  /** Records the outcome of the current or last queue call. */
-  disposition: Operation<{ disposition: string }>;
+  sendDtmf: CallOperation<{ digits: Scalar }>;
+  /** Records the outcome of `conversationSid`, or else of the latest answered call. */
+  disposition: Operation<{ disposition: string; conversationSid?: string }>;
   getDevices: Action<Devices>;
   setDevices: Operation<Partial<DeviceChoice>>;
   on<Name extends keyof Events>(name: Name, handler: (event: Events[Name]) => void): void;

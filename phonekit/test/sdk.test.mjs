@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { runInContext } from "node:vm";
 import { plain, setUp } from "./page.mjs";
 import { callEvent, until } from "./server.mjs";
 
@@ -134,4 +135,56 @@ test("truncated and mistyped messages are ignored", async (t) => {
   }
   assert.equal((await page.flush()).statusCode, "00000");
   assert.deepEqual(page.log.slice(3), []);
+});
+
+test("call operations name the current call, unless the caller names one", async (t) => {
+  const { server, page, kit } = await setUp(t);
+  await page.initial();
+  server.event("call", callEvent("answered", "2", "connected"));
+  await page.flush();
+  for (const op of "answer hangup bridge holdCall retrieveCall mute transfer consult consultCancel consultComplete conference sendDtmf".split(" ")) {
+    await kit[op]();
+    await kit[op]({ conversationSid: "CV0" });
+    assert.deepEqual(server.received(op), [{ conversationSid: "CV1" }, { conversationSid: "CV0" }], op);
+  }
+  await kit.disposition({ disposition: "Solved" });
+  assert.deepEqual(server.received("disposition"), [{ disposition: "Solved" }]);
+});
+
+test("a repeated hangup names the first call, not the next", async (t) => {
+  const { server, page, kit } = await setUp(t);
+  await page.initial();
+  runInContext("Date.now = () => 0", page.context);
+  const hangup = async (event, input) => {
+    server.event("call", event);
+    await kit.ready();
+    page.window.event = input;
+    await kit.hangup();
+    return server.received("hangup").at(-1).conversationSid;
+  };
+  const next = callEvent("ringing", "2", "ringing", { conversationSid: "CV2" });
+  assert.equal(await hangup(callEvent("answered", "2", "connected"), { type: "click", detail: 1 }), "CV1");
+  assert.equal(await hangup(callEvent("completed", "2", "idle")), "CV1");
+  assert.equal(await hangup(next, { type: "click", detail: 2 }), "CV1");
+  assert.equal(await hangup(next, { type: "keydown", repeat: true }), "CV1");
+  assert.equal(await hangup(next, { type: "click", detail: 1 }), "CV2");
+});
+
+test("a framework's event counts as no parameters, and misuse without a callback is logged", async (t) => {
+  const { server, page, kit } = await setUp(t);
+  await page.initial();
+  const reply = await kit.hangup({ type: "click", nativeEvent: new Event("click"), target: {}, preventDefault() {} });
+  assert.deepEqual([reply.statusCode, server.received("hangup"), page.notices], ["00000", [{}], []]);
+  await kit.callOut("13800138000", page.record);
+  await kit.callOut("13800138000");
+  assert.match(page.notices.join("\n"), /^PhoneKit.callOut: .*\(90002\)$/);
+});
+
+test("initial, destroy and initial in a row both succeed, on one connection", async (t) => {
+  const { server, page, kit } = await setUp(t);
+  const codes = async (...replies) => (await Promise.all(replies)).map(({ statusCode }) => statusCode).join(" ");
+  assert.equal(await codes(page.initial(), kit.destroy(), page.initial()), "00000 00000 00000");
+  assert.equal(server.received("auth").length, 1);
+  assert.equal(await codes(page.initial(), page.initial({ agentNo: 1002 })), "90004 00000");
+  assert.equal(await codes(page.initial(), kit.destroy()), "90004 00000");
 });

@@ -1,25 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ORIGIN, plain, setUp } from "./page.mjs";
+import { ORIGIN, plain, setUp, signedIn, talking } from "./page.mjs";
 import { callEvent, until } from "./server.mjs";
-
-async function signedIn(t) {
-  const { server, page, kit } = await setUp(t);
-  await page.initial();
-  assert.equal((await kit.login({ phoneType: 3 })).statusCode, "00000");
-  await page.flush();
-  return { server, page, kit };
-}
-
-async function talking(t) {
-  const { server, page, kit } = await signedIn(t);
-  server.invite({ auto: true });
-  await server.response(180);
-  await server.response(200);
-  server.event("call", callEvent("answered", "1", "connected"));
-  await page.flush();
-  return { server, page, kit };
-}
 
 test("login registers and attaches first, and logout closes the SIP socket", async (t) => {
   const { server, page, kit } = await signedIn(t);
@@ -174,4 +156,36 @@ test("sustained packet loss raises a warning that later clears", async (t) => {
     counts.push(page.warnings.length);
   }
   assert.deepEqual([counts, page.warnings], [[0, 1, 1, 2], ["network 1", "network 0"]]);
+});
+
+test("a pause for lack of audio raises a warning, also after a reload, until the status changes", async (t) => {
+  const { server, page, kit } = await signedIn(t);
+  server.event("status", { eventName: "pause", workStatus: "pause", pauseCause: "no_audio" });
+  await page.flush();
+  await kit.ready();
+  await page.flush();
+  assert.deepEqual(page.warnings.splice(0), ["noAudio 1", "noAudio 0"]);
+  server.auth = { workStatus: "2", pauseCause: "no_audio" };
+  await page.initial();
+  assert.deepEqual(page.warnings, ["noAudio 1"]);
+});
+
+test("a moved call whose audio never connects raises a warning", async (t) => {
+  const { page } = await talking(t);
+  page.peer.become("connecting");
+  await page.advance(7000);
+  page.peer.become("connected");
+  assert.deepEqual(page.warnings, ["media 1", "media 0"]);
+});
+
+test("a second answer does not restart audio that is still connecting", async (t) => {
+  const { server, page, kit } = await signedIn(t);
+  server.event("call", callEvent("ringing", "2", "ringing"));
+  server.invite();
+  await server.response(180);
+  await page.flush();
+  server.replies.answer = { statusCode: "22012" };
+  const replies = [await kit.answer({ conversationSid: "CV0" }), await kit.answer(), await kit.answer()];
+  assert.deepEqual(replies.map(({ statusCode }) => statusCode), ["22012", "00000", "90010"]);
+  assert.deepEqual(server.received("answer"), [{ conversationSid: "CV0" }]);
 });

@@ -111,6 +111,7 @@ pub(crate) const SCRIPTS: &[Script] = &[
             "--test-reporter=./xtask/node/reporter.mjs",
             "phonekit/test/sdk.test.mjs",
             "phonekit/test/webphone.test.mjs",
+            "phonekit/test/devices.test.mjs",
             "phonekit/test/toolbar.test.mjs",
             "phonekit/test/package.test.mjs",
         ]],

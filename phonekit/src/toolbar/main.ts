@@ -2,7 +2,10 @@
 import { element } from "../dom.js";
 import { SUCCESS } from "../errors.js";
 import type { Params } from "../protocol.js";
+import { currentConversation } from "../state.js";
+import { isCallOperation } from "../target.js";
 import type { Devices, Reply } from "../types.js";
+import { ignoreRepeats } from "./guard.js";
 import type { Snapshot, ToHost, ToToolbar } from "./messages.js";
 import { render, renderTimers, type Model } from "./render.js";
 import { translate } from "./text.js";
@@ -10,14 +13,16 @@ import { controls } from "./view.js";
 
 const ERROR_MS = 8000;
 const TICK_MS = 250;
-const model: Model = { panel: "", error: "", digits: "", pending: new Set() };
+const model: Model = { panel: "", error: "", digits: "", draft: "", pending: new Set() };
 const field = (id: string): HTMLInputElement => element(id);
 let hostOrigin: string | undefined;
 let errorTimer: ReturnType<typeof setTimeout> | undefined;
 
 function invoke(op: string, params: Params = {}): void {
   if (!hostOrigin) return;
-  parent.postMessage({ phoneKit: "invoke", op, params } satisfies ToHost, hostOrigin);
+  // The call on screen, which can be older than the host's.
+  const call = isCallOperation(op) && { conversationSid: currentConversation(model.snapshot?.state) };
+  parent.postMessage({ phoneKit: "invoke", op, params: { ...call, ...params } } satisfies ToHost, hostOrigin);
   model.pending.add(op);
   model.error = "";
   render(model);
@@ -36,9 +41,9 @@ function receiveState(snapshot?: Snapshot): void {
   const [before, after] = [model.snapshot?.state, snapshot?.state];
   model.snapshot = snapshot;
   if (after?.phoneType && after.phoneType !== before?.phoneType) field("phoneType").value = after.phoneType;
-  if (after?.call?.conversationSid !== before?.call?.conversationSid || !controls(snapshot, "")[model.panel]) {
-    model.panel = model.digits = "";
-  }
+  const isAnotherCall = after?.call?.conversationSid !== before?.call?.conversationSid;
+  if (isAnotherCall || !controls(snapshot, "")[model.panel]) model.panel = model.digits = "";
+  if (isAnotherCall && model.draft !== "status") model.draft = "";
   const wasDialling = before?.secondCall && before.secondCall.eventName !== "answered";
   if (snapshot && wasDialling && after?.call && !after.secondCall) showError(translate(snapshot.lang, "notReached"));
 }
@@ -54,9 +59,10 @@ function receiveReply(op: string, reply: Reply<object>): void {
 
 function togglePanel(panel: string): void {
   model.panel = model.panel === panel ? "" : panel;
+  model.draft = "";
   if (model.panel === "devices") invoke("getDevices");
   render(model);
-  document.querySelector<HTMLElement>("footer form:not([hidden]) input")?.focus();
+  document.querySelector<HTMLElement>("footer form:not([hidden]) :is(input, #microphone)")?.focus();
 }
 
 function pressKey(key: string): void {
@@ -66,11 +72,47 @@ function pressKey(key: string): void {
   } else field("number").value += key;
 }
 
-function onSubmit(id: string, action: (event: SubmitEvent) => void): void {
-  element(id).addEventListener("submit", (event) => {
+/** Never submits the form, which a sandboxed frame may not do. Enter in a field presses the first button. */
+function onSubmit(id: string, action: (button: HTMLButtonElement) => void): void {
+  const form = element<HTMLFormElement>(id);
+  const buttons = [...form.querySelectorAll("button")];
+  const submit = (button?: HTMLButtonElement): void => {
+    if (button && !button.classList.contains("disabled") && form.reportValidity()) action(button);
+  };
+  for (const button of buttons) Object.assign(button, { type: "button", onclick: () => submit(button) });
+  form.onsubmit = (event) => event.preventDefault();
+  form.onkeydown = (event) => {
+    if (event.key !== "Enter" || event.isComposing || !(event.target instanceof HTMLInputElement)) return;
     event.preventDefault();
-    action(event);
-  });
+    submit(buttons[0]);
+  };
+}
+
+/** Arrow keys and letters change a closed list at once. Such a value is a draft until Enter, or until the focus leaves. */
+function onChoice(id: string, action: (value: string) => void): void {
+  const select = element<HTMLSelectElement>(id);
+  let isInKeyEvent = false;
+  const choose = (): void => {
+    model.draft = "";
+    action(select.value);
+    render(model);
+  };
+  const pressed = (event: KeyboardEvent): void => {
+    isInKeyEvent = event.key !== "Enter" && event.key !== "Tab";
+    setTimeout(() => (isInKeyEvent = false));
+    if (event.key !== "Enter" || model.draft !== id) return;
+    event.preventDefault();
+    choose();
+  };
+  select.onkeydown = pressed;
+  select.addEventListener("keypress", pressed);
+  select.onchange = () => {
+    if (!isInKeyEvent) return choose();
+    model.draft = id;
+    render(model);
+  };
+  // Deferred, because rendering can cause the blur.
+  select.onblur = () => queueMicrotask(() => model.draft === id && choose());
 }
 
 function tick(): void {
@@ -92,6 +134,7 @@ window.addEventListener("keydown", ({ key, target }) => {
   else if (model.panel === "keypad" && /^[0-9*#]$/.test(key) && target !== field("number")) pressKey(key);
 });
 
+ignoreRepeats();
 for (const button of document.querySelectorAll("button")) {
   const { op, panel } = button.dataset;
   if (op) button.onclick = () => invoke(op);
@@ -103,20 +146,15 @@ for (const key of "123456789*0#") {
 onSubmit("loginForm", () => invoke("login", { phoneType: field("phoneType").value }));
 onSubmit("dialForm", () => invoke("callOut", { userNumber: field("number").value.trim() }));
 onSubmit("targetForm", () => invoke(model.panel, { [field("targetType").value]: field("target").value.trim() }));
-onSubmit("superviseForm", ({ submitter }) => invoke(submitter?.id ?? "monitor", { agentNo: field("supervised").value.trim() }));
+onSubmit("superviseForm", (button) => invoke(button.id, { agentNo: field("supervised").value.trim() }));
 element("redial").onclick = () => invoke("callOut", { userNumber: model.snapshot?.state?.lastCall?.userNumber });
 element("targetType").onchange = () => render(model);
-element("status").onchange = () => {
-  const { value } = field("status");
-  if (value === "ready" || value === "pause") invoke(value);
-  else invoke("pause", { pauseCause: value });
-};
-element("disposition").onchange = () => {
-  const { value } = field("disposition");
-  if (value) invoke("disposition", { disposition: value });
-  else render(model);
-};
-for (const kind of ["microphone", "speaker"]) element(kind).onchange = () => invoke("setDevices", { [kind]: field(kind).value });
+onChoice("status", (value) => (value === "ready" || value === "pause" ? invoke(value) : invoke("pause", { pauseCause: value })));
+onChoice("disposition", (disposition) => {
+  const { call, lastCall } = model.snapshot?.state ?? {};
+  if (disposition) invoke("disposition", { disposition, conversationSid: (call ?? lastCall)?.conversationSid });
+});
+for (const kind of ["microphone", "speaker"]) onChoice(kind, (id) => invoke("setDevices", { [kind]: id }));
 
 tick();
 setInterval(tick, TICK_MS);

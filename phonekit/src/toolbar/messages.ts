@@ -11,6 +11,8 @@ export interface Snapshot {
   /** Why the connection stopped. */
   error?: string;
   warning?: string;
+  /** This page's WebPhone, until the call has audio. */
+  audio?: "ringing" | "connecting";
 }
 
 export type ToHost = { phoneKit: "hello" } | { phoneKit: "invoke"; op: string; params: Params };

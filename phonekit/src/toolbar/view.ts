@@ -1,8 +1,10 @@
 // Decides what the toolbar shows. Keys are the element IDs of template.html.
-import { isBusy, type AgentState } from "../state.js";
-import type { CallEvent } from "../types.js";
+import { isBusy, isIncoming, type AgentState } from "../state.js";
+import type { CallEvent, Party } from "../types.js";
 import type { Snapshot } from "./messages.js";
 import type { TextKey } from "./text.js";
+
+type Translate = (key: TextKey) => string;
 
 export function controls(snapshot: Snapshot | undefined, panel: string): Record<string, unknown> {
   const state = snapshot?.state;
@@ -35,7 +37,7 @@ export function controls(snapshot: Snapshot | undefined, panel: string): Record<
     keypad: idle || (connected && state?.canControl) || callsInternally,
     transfer: inControl,
     consult: inControl,
-    answer: isIncoming(call) && call?.eventName !== "answered" && state?.phoneType === "3",
+    answer: snapshot?.audio === "ringing" || (isIncoming(call) && call?.eventName !== "answered" && state?.phoneType === "3"),
     bridge: isIncoming(call) && call?.eventName === "answered",
     hangup: busy,
     hint: !panel,
@@ -52,24 +54,55 @@ export function controls(snapshot: Snapshot | undefined, panel: string): Record<
   };
 }
 
-export function isIncoming(call?: CallEvent): boolean {
-  if (call?.callState !== "ringing") return false;
-  if (call.callSubtype !== "2") return ["3", "4"].includes(call.callSubtype);
-  // Subtype 2 is also the agent's own phone during callOut, which has no other agent.
-  return ["1", "2"].includes(call.callType) || Boolean(call.coAgentNo);
-}
-
-export function callLabel({ call, supervision, isHeld, isConference }: AgentState): TextKey {
+export function callLabel(state: AgentState, audio?: Snapshot["audio"]): TextKey {
+  const { call, supervision } = state;
   if (supervision) return supervision.state === "ringing" ? "calling" : supervision.mode;
-  if (isConference) return "conference";
-  if (call?.callState === "connected") return isHeld ? "held" : "connected";
+  if (call?.callState === "connected") return connectedLabel(state);
+  if (audio === "connecting") return "connectingAudio";
   if (call?.callSubtype === "3") return "incomingTransfer";
   if (call?.callSubtype === "4") return "incomingConsult";
   if (isIncoming(call)) return "incoming";
   return call?.callSubtype === "2" && call.eventName !== "answered" ? "pickUp" : "calling";
 }
 
-export function hint(state: AgentState, t: (key: TextKey) => string): string {
+/** The state of the customer, whose number the toolbar shows. */
+function connectedLabel({ call, secondCall, parties, isHeld, isConference, canControl }: AgentState): TextKey {
+  const [customer, ...others] = parties ?? [];
+  if (customer && others.length > 0) {
+    if (customer.state !== "talking") return customer.state === "held" ? "customerHeld" : "calling";
+    return others.some((party) => party.isWithCustomer === "1") ? "conference" : "connected";
+  }
+  // An older server lists no parties.
+  if (secondCall && !isConference) return "customerHeld";
+  if (isHeld) return "held";
+  if (isConference) return "conference";
+  return !customer && call?.callSubtype === "4" && !canControl ? "consulting" : "connected";
+}
+
+function partyLabel(party: Party, { call, secondCall }: AgentState): TextKey {
+  if (party.state === "ringing") return secondCall?.callSubtype === "3" ? "transferring" : "calling";
+  if (party.isWithCustomer === "1") return party.state === "talking" ? "partyInConference" : "partyWithCustomer";
+  if (party.state === "held") return "held";
+  return secondCall || call?.callSubtype === "4" ? "partyConsulting" : "partyPrivate";
+}
+
+/** One line of the footer. If space is short, `text` is cut and `detail` stays whole. */
+export interface Line {
+  text: string;
+  detail?: string;
+}
+
+export function hint(state: AgentState, t: Translate, audio?: Snapshot["audio"]): Line[] {
+  // Until this agent has answered, the list says nothing about who hears them.
+  const others = isIncoming(state.call) ? [] : (state.parties ?? []).filter(({ kind }) => kind !== "customer");
+  if (others.length === 0) return [{ text: audio === "connecting" && !isBusy(state) ? t("connectingAudio") : summary(state, t) }];
+  return others.map((party) => ({
+    text: party.kind === "agent" ? [party.agentNo, party.agentName].filter(Boolean).join(" ") : party.number || t("withheld"),
+    detail: t(partyLabel(party, state)),
+  }));
+}
+
+function summary(state: AgentState, t: Translate): string {
   const { call, secondCall, lastCall } = state;
   const join = (...parts: (string | undefined)[]): string => parts.filter(Boolean).join(" · ");
   const colleague = (event?: CallEvent): string | undefined => event?.coAgentNo && `${t("agentNo")} ${event.coAgentNo}`;
@@ -79,10 +112,18 @@ export function hint(state: AgentState, t: (key: TextKey) => string): string {
   }
   if (state.isHeld) return t("hintHeld");
   if (state.isMuted) return t("hintMuted");
-  if (isBusy(state)) return join(call?.queue && `${t("queue")} ${call.queue}`, colleague(call));
+  // Once the list has only the customer, the other agent has left.
+  const hasLeft = state.parties && !isIncoming(call);
+  if (isBusy(state)) return join(call?.queue && `${t("queue")} ${call.queue}`, hasLeft ? "" : colleague(call));
   if (!state.workStatus) return t("hintSignedOut");
-  if (lastCall) return join(t("lastCall"), lastCall.userNumberShown, t(lastCall.failedCause || "completed"));
+  if (lastCall) return join(t("lastCall"), lastCall.userNumberShown, t(outcome(lastCall)));
   return t(state.workStatus === "ready" ? "hintReady" : "hintPaused");
+}
+
+function outcome(call: CallEvent): TextKey {
+  const wasDialled = !isIncoming({ ...call, callState: "ringing" });
+  if (wasDialled && call.failedSide === "agent" && call.failedCause !== "canceled") return "ownPhoneFailed";
+  return call.failedCause || "completed";
 }
 
 export function duration(ms: number): string {

@@ -1,19 +1,25 @@
 import type { RTCSession } from "jssip/lib/RTCSession.js";
 import { Failure } from "../errors.js";
-import { openMicrophone, release } from "./devices.js";
+import { release, type Microphone } from "./microphone.js";
 import { Quality } from "./quality.js";
 import type { Speaker, Warn } from "./speaker.js";
 
 const STATS_MS = 2000;
 /** Browsers take up to 30 s to declare failure, which is as long as the server keeps the call. */
 const DISCONNECTED_MS = 2000;
+/** Longer than the 5 s after which the server gives up on a new call, so this applies to a call that has moved. */
+const CONNECT_MS = 7000;
+/** How long an automatic answer may wait for the microphone in silence. */
+const AUTO_ANSWER_MS = 1000;
 const NETWORK_CAUSES = ["RTP Timeout", "Connection Error", "Request Timeout", "No ACK"];
 
 interface Context {
   speaker: Speaker;
+  microphone: Microphone;
   /** Read at the answer, because TURN credentials can expire while the call rings. */
   iceServers(): RTCIceServer[];
   warn: Warn;
+  changed(): void;
   /** `isLost`: the network failed, and the server should call again. */
   ended(isLost: boolean): void;
 }
@@ -21,7 +27,10 @@ interface Context {
 /** One SIP session and its audio. */
 export class Call {
   private phase: "ringing" | "answering" | "answered" | "ended" = "ringing";
-  private microphone?: MediaStream;
+  private stream?: MediaStream;
+  private hasRung = false;
+  private automatic?: Promise<void>;
+  private ringTimer?: ReturnType<typeof setTimeout>;
   private statsTimer?: ReturnType<typeof setInterval>;
   private lossTimer?: ReturnType<typeof setTimeout>;
 
@@ -38,7 +47,57 @@ export class Call {
     return this.phase === "ringing" || this.phase === "answering";
   }
 
-  async answer(): Promise<void> {
+  get isRinging(): boolean {
+    return this.hasRung && this.isUnanswered;
+  }
+
+  ring(): void {
+    if (this.hasRung || !this.isUnanswered) return;
+    this.hasRung = true;
+    this.context.speaker.ring();
+    this.context.changed();
+  }
+
+  /** Rings if the microphone is slow to open, as in a hidden Firefox tab. */
+  answerAutomatically(): Promise<void> {
+    this.ringTimer ??= setTimeout(() => this.ring(), AUTO_ANSWER_MS);
+    return (this.automatic ??= this.accept().finally(() => (this.automatic = undefined)));
+  }
+
+  answer(): Promise<void> {
+    return this.automatic ?? this.accept();
+  }
+
+  async switchMicrophone(id?: string): Promise<void> {
+    if (this.phase !== "answered") return;
+    const track = await this.capture(id);
+    if (track) await this.session.connection.getSenders()[0]?.replaceTrack(track);
+  }
+
+  /** Moves to `device` if the current microphone is unplugged or another one. */
+  follow(device?: MediaDeviceInfo): void {
+    const { stream } = this;
+    const [track] = stream?.getTracks() ?? [];
+    const isLost = track?.readyState === "ended";
+    if (!track || !(isLost || (device && device.groupId !== track.getSettings().groupId))) return;
+    this.switchMicrophone(device?.deviceId).catch(() => isLost && stream === this.stream && this.context.microphone.setAvailable(false));
+  }
+
+  end(isLost = false): void {
+    if (this.phase === "ended") return;
+    this.phase = "ended";
+    clearInterval(this.statsTimer);
+    clearTimeout(this.lossTimer);
+    clearTimeout(this.ringTimer);
+    release(this.stream);
+    this.context.speaker.stop();
+    this.context.warn("network", false);
+    // Deferred because this may run inside one of the session's own events.
+    queueMicrotask(() => this.session.isEnded() || this.session.terminate());
+    this.context.ended(isLost);
+  }
+
+  private async accept(): Promise<void> {
     if (this.phase !== "ringing") throw new Failure("notRinging");
     this.phase = "answering";
     try {
@@ -51,54 +110,37 @@ export class Call {
     this.phase = "answered";
     this.context.speaker.stop();
     try {
-      this.session.answer({ mediaStream: this.microphone, pcConfig: { iceServers: this.context.iceServers() } });
+      this.session.answer({ mediaStream: this.stream, pcConfig: { iceServers: this.context.iceServers() } });
     } catch (error) {
       this.end();
       throw error;
     }
+    this.context.changed();
   }
 
-  async switchMicrophone(): Promise<void> {
-    if (this.phase !== "answered") return;
-    const track = await this.capture();
-    if (track) await this.session.connection.getSenders()[0]?.replaceTrack(track);
-  }
-
-  end(isLost = false): void {
-    if (this.phase === "ended") return;
-    this.phase = "ended";
-    clearInterval(this.statsTimer);
-    clearTimeout(this.lossTimer);
-    release(this.microphone);
-    this.context.speaker.stop();
-    this.context.warn("network", false);
-    // Deferred because this may run inside one of the session's own events.
-    queueMicrotask(() => this.session.isEnded() || this.session.terminate());
-    this.context.ended(isLost);
-  }
-
-  private async capture(): Promise<MediaStreamTrack | undefined> {
-    const stream = await openMicrophone().catch((error: unknown) => {
-      this.context.warn("microphone", true);
-      throw error;
-    });
-    this.context.warn("microphone", false);
+  private async capture(id?: string): Promise<MediaStreamTrack | undefined> {
+    const stream = await this.context.microphone.open(id);
     if (this.phase === "ended") {
       release(stream);
       return undefined;
     }
-    release(this.microphone);
-    this.microphone = stream;
+    release(this.stream);
+    this.stream = stream;
     const [track] = stream.getTracks();
-    // Fires when the device is unplugged. A failure raises the warning above.
-    if (track) track.onended = () => this.switchMicrophone().catch(() => undefined);
+    // Fires when the device is unplugged.
+    if (track) track.onended = () => this.follow();
     return track;
   }
 
   private watch(peer: RTCPeerConnection): void {
     const { speaker, warn } = this.context;
     peer.addEventListener("track", ({ track }) => speaker.play(new MediaStream([track])));
+    let hasConnected = false;
+    const isConnecting = (): boolean => ["new", "connecting"].includes(peer.connectionState);
+    this.lossTimer = setTimeout(() => isConnecting() && warn("media", true), CONNECT_MS);
     peer.addEventListener("connectionstatechange", () => {
+      if (isConnecting() && !hasConnected) return;
+      hasConnected = true;
       clearTimeout(this.lossTimer);
       if (peer.connectionState === "connected") warn("media", false);
       if (peer.connectionState === "failed") this.end(true);

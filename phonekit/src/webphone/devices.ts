@@ -1,8 +1,7 @@
-import { Failure, within } from "../errors.js";
+import { Failure } from "../errors.js";
 import type { Params } from "../protocol.js";
 import type { Device, DeviceChoice, Devices } from "../types.js";
 
-const PROMPT_MS = 7000;
 const choice: Partial<DeviceChoice> = {};
 
 export function chosenDevice(kind: keyof DeviceChoice): string {
@@ -39,36 +38,4 @@ export async function chooseDevices(params: Params): Promise<void> {
       // With storage blocked, the choice lasts until the page unloads.
     }
   }
-}
-
-export function release(stream?: MediaStream): void {
-  for (const track of stream?.getTracks() ?? []) track.stop();
-}
-
-async function capture(id: string): Promise<MediaStream> {
-  const devices = mediaDevices();
-  try {
-    return await devices.getUserMedia({ audio: id ? { deviceId: { exact: id } } : true });
-  } catch (error) {
-    const { name } = error as Error;
-    if (name === "NotAllowedError" || name === "SecurityError") throw new Failure("microphoneDenied");
-    // The chosen headset may have been unplugged.
-    if (id) return capture("");
-    throw new Failure("microphoneUnavailable", name);
-  }
-}
-
-export async function openMicrophone(): Promise<MediaStream> {
-  const opening = capture(chosenDevice("microphone"));
-  try {
-    return await within(PROMPT_MS, opening, new Failure("microphoneDenied"));
-  } catch (error) {
-    // The user may still accept the permission prompt.
-    opening.then(release, () => undefined);
-    throw error;
-  }
-}
-
-export async function checkMicrophone(): Promise<void> {
-  release(await openMicrophone());
 }
