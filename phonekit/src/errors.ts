@@ -15,6 +15,7 @@ const FAILURES = {
   notRinging: ["90010", "来电已接听或已结束", "The call is no longer ringing"],
   overloaded: ["90011", "等待响应的请求过多", "Too many requests are pending"],
   browser: ["90012", "浏览器无法完成此操作", "The browser could not complete the operation"],
+  repeated: ["90013", "已忽略重复点击", "A repeated click was ignored"],
 } as const;
 
 export const WARNINGS = {

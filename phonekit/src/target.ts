@@ -1,4 +1,5 @@
-// Names the call that an operation is meant for, so that it cannot land on the next one.
+// Names the call that an operation is meant for, so that it cannot land on the next one, and refuses repeated input.
+import { Failure } from "./errors.js";
 import type { Params } from "./protocol.js";
 
 const CALL_OPERATIONS = [
@@ -19,18 +20,19 @@ function isRepeatedInput(): boolean {
 }
 
 export class CallTarget {
-  private last?: { conversationSid: unknown; at: number };
+  private last?: { op: string; conversationSid?: string; at: number };
 
   /** Adds `conversationSid` to a call operation. `current` is the call that this page knows of. */
   address(op: string, params: Params, current: string | undefined, now: number): Params {
-    if (STARTS_CALL.includes(op)) this.last = undefined;
-    if (!isCallOperation(op)) return params;
-    const recent = this.last && now - this.last.at < REPEAT_MS ? this.last.conversationSid : undefined;
-    // Without a current call, only a second `hangup` could do harm: the server may be offering the next one.
-    const isRepeat = isRepeatedInput() || (op === "hangup" && !current);
-    const conversationSid = params.conversationSid ?? (isRepeat ? (recent ?? current) : current);
-    if (!conversationSid) return params;
-    if (conversationSid === current) this.last = { conversationSid, at: now };
-    return { ...params, conversationSid };
+    if (!isCallOperation(op) && !STARTS_CALL.includes(op)) return params;
+    const recent = this.last && now - this.last.at < REPEAT_MS ? this.last : undefined;
+    // With no current call, a second `hangup` could reach one that the server is just offering.
+    const isRepeat = recent && (isRepeatedInput() || (op === "hangup" && recent.op === op && !current));
+    if (isRepeat) {
+      recent.at = now;
+      if (recent.op !== op) throw new Failure("repeated");
+    } else this.last = { op, conversationSid: current, at: now };
+    const conversationSid = params.conversationSid ?? (isRepeat ? recent.conversationSid : current);
+    return isCallOperation(op) && conversationSid ? { ...params, conversationSid } : params;
   }
 }

@@ -151,7 +151,7 @@ test("call operations name the current call, unless the caller names one", async
   assert.deepEqual(server.received("disposition"), [{ disposition: "Solved" }]);
 });
 
-test("a repeated hangup names the first call, not the next", async (t) => {
+test("repeated input reaches neither the next call nor another operation", async (t) => {
   const { server, page, kit } = await setUp(t);
   await page.initial();
   runInContext("Date.now = () => 0", page.context);
@@ -168,6 +168,8 @@ test("a repeated hangup names the first call, not the next", async (t) => {
   assert.equal(await hangup(next, { type: "click", detail: 2 }), "CV1");
   assert.equal(await hangup(next, { type: "keydown", repeat: true }), "CV1");
   assert.equal(await hangup(next, { type: "click", detail: 1 }), "CV2");
+  page.window.event = { type: "click", detail: 2 };
+  for (const op of ["answer", "callOut"]) assert.deepEqual([(await kit[op]()).statusCode, server.received(op)], ["90013", []]);
 });
 
 test("a framework's event counts as no parameters, and misuse without a callback is logged", async (t) => {

@@ -99,8 +99,12 @@ const CHROMIUM: Tool =
 pub(crate) const BROWSER: &[Tool] = &[CHROMIUM, NODE];
 
 /// For PhoneKit's tests with real calls.
-pub(crate) const WEBPHONE: &[Tool] =
-    &[CHROMIUM, NODE, Tool::new("turnserver", &["coturn"], "relays a WebPhone's audio")];
+pub(crate) const WEBPHONE: &[Tool] = &[
+    CHROMIUM,
+    NODE,
+    Tool::new("firefox-esr", &["firefox-esr"], "is the second browser of the WebPhone tests"),
+    Tool::new("turnserver", &["coturn"], "relays a WebPhone's audio"),
+];
 
 /// For the console where rustup has no standard library for wasm: Debian's compiler with its sources.
 pub(crate) const WASM: &[Tool] = &[Tool::new(

@@ -1,10 +1,13 @@
-// The `webphone` suite: PhoneKit in Chromium against the real server and the simulated carrier.
+// The `webphone` suite: PhoneKit in Chromium and Firefox against the real server and the simulated carrier.
 import { after, describe, it } from "node:test";
 import "./turn.mjs";
+import "./firefox.mjs";
 import "./page.mjs";
 import "./calls.mjs";
 import "./transfers.mjs";
 import "./failures.mjs";
+import "./audio.mjs";
+import "./toolbar.mjs";
 import "./protocol.mjs";
 import "./crm.mjs";
 import { Platform } from "./support/platform.mjs";

@@ -16,6 +16,7 @@ const NOTATION = {
   hold: (event) => event.isHeld,
   mute: (event) => event.isMuted,
   supervise: (event) => `${event.mode}/${event.state}`,
+  disposition: (event) => event.disposition,
   warning: (event) => `${event.name}/${event.isActive}`,
 };
 const notation = (kind, event) => NOTATION[kind]?.(event) ?? event;
@@ -92,7 +93,7 @@ export class AgentPage extends Client {
       const note = (kind) => (event) => console.debug(JSON.stringify([kind, event]));
       if (op === "initial") {
         Object.assign(params, { onCallEvent: note("call"), onStatusEvent: note("status"), onConnEvent: note("conn") });
-        for (const kind of ["hold", "mute", "supervise", "warning"]) window.PhoneKit.on(kind, note(kind));
+        for (const kind of ["hold", "mute", "supervise", "warning", "parties", "disposition"]) window.PhoneKit.on(kind, note(kind));
       }
       return new Promise((resolve) => {
         window.PhoneKit[op](...(params ? [params] : []), (reply) => {
@@ -110,6 +111,11 @@ export class AgentPage extends Client {
 
   shows(id, pattern) {
     return this.toolbar(id).filter({ hasText: pattern }).waitFor();
+  }
+
+  async reload(params) {
+    await this.page.reload();
+    return this.ok("initial", params);
   }
 
   rings(subtype, fields) {

@@ -27,6 +27,8 @@ export async function claimPorts() {
 
 /** The network between one browser and the server, for both WebSockets and the audio. */
 export class Relay {
+  /** Like a firewall that allows only TCP. */
+  blocksUdp = false;
   #isUp = true;
   #streams = [];
   #media = [];
@@ -73,7 +75,7 @@ export class Relay {
     const [front, back] = [await bindUdp(), await bindUdp()];
     let browserPort;
     front.on("message", (packet, { address, port }) => {
-      if (address !== LOOPBACK) return;
+      if (address !== LOOPBACK || this.blocksUdp) return;
       browserPort = port;
       back.send(packet, Number(match[1]), LOOPBACK);
     });

@@ -4,6 +4,7 @@ export function installProbe({ hz, rate }) {
   const [tracks, players, peers] = [[], [], []];
   const taps = new Map();
   let shared;
+  let isUnplugged = false;
   const context = () => (shared ??= new AudioContext({ sampleRate: rate, latencyHint: 0.06 }));
 
   for (const [name, instances] of [["Audio", players], ["RTCPeerConnection", peers]]) {
@@ -12,6 +13,7 @@ export function installProbe({ hz, rate }) {
 
   const open = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
   navigator.mediaDevices.getUserMedia = async (constraints) => {
+    if (isUnplugged || window.probe.isMicrophoneBusy) throw new DOMException("", isUnplugged ? "NotFoundError" : "NotReadableError");
     let stream = await open(hz ? { audio: { echoCancellation: false } } : constraints);
     if (hz) {
       stream.getTracks()[0].stop();
@@ -24,11 +26,25 @@ export function installProbe({ hz, rate }) {
     return stream;
   };
 
+  const list = navigator.mediaDevices.enumerateDevices.bind(navigator.mediaDevices);
+  navigator.mediaDevices.enumerateDevices = async () => (await list()).filter(({ kind }) => !isUnplugged || kind !== "audioinput");
+
+  const isReceived = (stream) => peers.some((peer) => peer.getReceivers().some(({ track }) => stream?.getTracks().includes(track)));
+
   window.probe = {
     peers,
+    /** Does what a browser does when the only microphone is unplugged or plugged in. */
+    plug(isPlugged) {
+      isUnplugged = !isPlugged;
+      for (const track of tracks.filter((track) => isUnplugged && track.readyState === "live")) {
+        track.stop();
+        track.dispatchEvent(new Event("ended"));
+      }
+      navigator.mediaDevices.dispatchEvent(new Event("devicechange"));
+    },
     devices: () => ({
       microphones: tracks.filter((track) => track.readyState === "live").length,
-      playing: players.filter((player) => !player.paused && !player.error).map((player) => (player.srcObject ? "call" : "ringtone")),
+      playing: players.filter((player) => !player.paused && !player.error).map((player) => (isReceived(player.srcObject) ? "call" : "ringtone")),
       connections: peers.filter((peer) => peer.signalingState !== "closed").length,
     }),
     /** The last half second that the page played. */

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { AgentPage, AgentSocket } from "./agents.mjs";
+import { launchFirefox } from "./firefox.mjs";
 import { LOOPBACK, Relay } from "./net.mjs";
 import { Handset } from "./phones.mjs";
 import { installProbe } from "./probe.mjs";
@@ -84,14 +85,16 @@ export class Tenant {
     return { url: this.platform.url, appSid: this.appSid, agentNo, token };
   }
 
-  /** Opens a CRM page, in a browser profile of its own if `permissions` is given. */
-  async open(agentNo = "1001", { html = SCRIPT_TAGS, origin = this.platform.crm, permissions, hz = TONES[agentNo] } = {}) {
+  /** Opens a CRM page, in a browser profile of its own if `permissions` is given, or in Firefox. */
+  async open(agentNo = "1001", { html = SCRIPT_TAGS, origin = this.platform.crm, permissions, hz = TONES[agentNo], isFirefox } = {}) {
     const context = permissions ? this.#own(await this.platform.browser.newContext({ permissions })) : this.platform.context;
-    const agent = new AgentPage(this.#own(await context.newPage()), await this.credentials(agentNo));
+    const page = isFirefox ? await this.#own(await launchFirefox(hz)).newPage() : this.#own(await context.newPage());
+    const agent = new AgentPage(page, await this.credentials(agentNo));
     this.agents.push(agent);
     const path = randomId();
     this.platform.files[path] = `<!doctype html>${html}`;
-    await agent.page.addInitScript(installProbe, { hz, rate: RATE });
+    if (isFirefox) await page.evaluateOnNewDocument(installProbe, { rate: RATE });
+    else await page.addInitScript(installProbe, { hz, rate: RATE });
     await agent.page.goto(`${origin}/${path}`);
     return agent;
   }
