@@ -1,7 +1,7 @@
 use std::net::{IpAddr, SocketAddr};
 
 use ipnet::IpNet;
-use yunling_switch_contract::Codec;
+use yunling_switch_contract::{Codec, SAMPLE_RATE_HZ};
 
 use crate::sdp::SrtpKeys;
 
@@ -40,8 +40,8 @@ pub(crate) struct Agreed {
     /// The payload type of telephone-event in packets to us (RFC 4733), if it was negotiated.
     pub(crate) telephone_event: Option<u8>,
     /// Another payload type that means telephone-event in packets to us: ours, where the peer
-    /// answered our offer with a number of its own. RFC 3264 §5.1 has it send ours, and many send
-    /// their own.
+    /// answered our offer with a number of its own or with none. RFC 3264 §5.1 has it send ours,
+    /// and many send their own.
     pub(crate) telephone_event_too: Option<u8>,
     /// Milliseconds of audio in each packet of ours: 10, 20, 30, 40, 50 or 60. Anything else is
     /// rounded down to one of these, and is at least 10 and at most 60.
@@ -65,6 +65,11 @@ impl Agreed {
     /// [`Self::ptime_ms`] as one of the frame lengths that the wheel can keep.
     pub(super) fn frame_ms(&self) -> u8 {
         (self.ptime_ms / 10 * 10).clamp(10, 60)
+    }
+
+    /// The samples in each audio packet that we send.
+    pub(super) fn frame_samples(&self) -> usize {
+        usize::from(self.frame_ms()) * SAMPLE_RATE_HZ as usize / 1_000
     }
 }
 

@@ -6,15 +6,14 @@ use yunling_switch_contract::MediaFigures;
 
 use super::heard::{Heard, What};
 use super::hearing::Hearing;
+use super::jitter_buffer::JitterBuffer;
 use super::leg::SAMPLES_PER_MS;
 use super::pressed::Pressed;
-use super::relay::{DATAGRAM_LEN, Relay};
+use super::relay::{DATAGRAM_LEN, Outlet, Relay};
 use super::reports::Reports;
-use super::rtp;
 use super::sender::Sender;
 use super::silence::SilenceWatch;
 use super::socket::LegSockets;
-use super::track::Track;
 use super::{Agreed, Phase, wheel};
 use crate::random;
 
@@ -40,8 +39,8 @@ pub(super) struct Flow {
     pub(super) worst_lateness: Duration,
     /// [`super::leg::Due::skipped`] at the last frame.
     skipped: Option<u64>,
-    /// What the peer says, for those who hear it mixed and for recordings.
-    pub(super) track: Option<Box<Track>>,
+    /// What the peer says, once somebody hears it mixed.
+    pub(super) jitter_buffer: Option<Box<JitterBuffer>>,
     pub(super) silence: SilenceWatch,
     /// When a packet opened the way before the answer.
     opened: Option<Instant>,
@@ -65,7 +64,7 @@ impl Flow {
             agreed,
             worst_lateness: Duration::ZERO,
             skipped: None,
-            track: None,
+            jitter_buffer: None,
             silence: SilenceWatch::default(),
             opened: None,
             dtmf: None,
@@ -165,14 +164,28 @@ impl Flow {
         let mut heard = Heard::default();
         heard.begin(true);
         heard.keep(&key.packet(), What::Event, 0);
-        let ready = heard.packets().find_map(|packet| {
-            self.relay.datagram(packet, &self.agreed, &mut self.sender, buffer, now)
-        });
-        let Some(ready) = ready else { return false };
-        if sockets.send_rtp(&buffer[..ready.length], self.hearing.peer()) {
-            self.sender.sent(ready.length - rtp::HEADER_LEN);
-        }
-        true
+        let pass_on = |relay: &mut Relay, outlet: &mut Outlet<'_>| {
+            heard.packets().any(|packet| relay.pass_on(packet, outlet, now))
+        };
+        self.with_relay(sockets, buffer, |_| (), pass_on)
+    }
+
+    /// Runs `work` on the relay and the stream to the peer. `count` learns whether each datagram
+    /// left.
+    pub(super) fn with_relay<T>(
+        &mut self,
+        sockets: &mut LegSockets,
+        buffer: &mut [u8; DATAGRAM_LEN],
+        mut count: impl FnMut(bool),
+        work: impl FnOnce(&mut Relay, &mut Outlet<'_>) -> T,
+    ) -> T {
+        let send = &mut |datagram: &[u8]| {
+            let left = sockets.send_rtp(datagram, self.hearing.peer());
+            count(left);
+            left
+        };
+        let (agreed, sender) = (&self.agreed, &mut self.sender);
+        work(&mut self.relay, &mut Outlet { agreed, sender, buffer, send })
     }
 
     pub(super) fn figures(&mut self) -> MediaFigures {

@@ -40,11 +40,30 @@ pub(super) enum What {
     Other,
 }
 
+/// The present on the shard's clock and on the kernel's, which stamps packets.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Now {
+    pub(super) position: i64,
+    /// In the unit of [`Said::arrived`].
+    pub(super) arrived: u32,
+}
+
+/// A packet that seems older than this (2 s) shows that the kernel's clock was set.
+const CLOCK_STEP: u32 = 16_000;
+
+impl Now {
+    /// The position at which a packet arrived, however late the shard read it.
+    pub(super) fn arrival(self, said: &Said) -> i64 {
+        let waited = self.arrived.wrapping_sub(said.arrived);
+        self.position - if waited > CLOCK_STEP { 0 } else { i64::from(waited) }
+    }
+}
+
 impl Said {
-    /// The same at so many samples later.
-    pub(super) fn later(&self, samples: u16) -> Self {
-        let timestamp = self.timestamp.wrapping_add(u32::from(samples));
-        Self { timestamp, payload: self.payload.clone(), ..*self }
+    /// The header of audio that is made here.
+    pub(super) fn audio(codec: Codec, ssrc: u32, sequence: u16, timestamp: u32) -> Self {
+        let what = What::Audio(codec);
+        Self { what, marker: false, sequence, timestamp, ssrc, arrived: 0, payload: 0..0 }
     }
 }
 
@@ -52,8 +71,7 @@ impl Said {
 impl Said {
     /// A packet of 20 ms by its numbers.
     pub(super) fn for_test(ssrc: u32, sequence: u16, timestamp: u32) -> Self {
-        let what = What::Audio(Codec::Pcma);
-        Self { what, marker: false, sequence, timestamp, ssrc, arrived: 0, payload: 0..160 }
+        Self::audio(Codec::Pcma, ssrc, sequence, timestamp)
     }
 }
 
@@ -100,5 +118,20 @@ impl Heard {
     /// The packets and their payloads, in the order in which they came.
     pub(super) fn packets(&self) -> impl Iterator<Item = (&Said, &[u8])> {
         self.said.iter().map(|said| (said, &self.bytes[said.payload.clone()]))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_packet_arrived_when_it_was_stamped() {
+        let now = Now { position: 50_000, arrived: 100 };
+        let stamps =
+            [(100, 50_000), (0, 49_900), (u32::MAX, 49_899), (101, 50_000), (20_000, 50_000)];
+        for (arrived, at) in stamps {
+            assert_eq!(now.arrival(&Said { arrived, ..Said::for_test(1, 1, 1) }), at, "{arrived}");
+        }
     }
 }

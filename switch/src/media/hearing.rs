@@ -179,9 +179,10 @@ impl Hearing {
                         self.tones.is_held(now);
                     }
                 }
-                if !self.is_told {
-                    heard.keep(&packet, What::Event, datagram.arrived);
-                }
+                // A listener must not take a packet with a new timestamp for another key.
+                let timestamp = self.telephone_events.start_of(timestamp);
+                let what = if self.is_told { What::Other } else { What::Event };
+                heard.keep(&rtp::Packet { timestamp, ..packet }, what, datagram.arrived);
             }
             Payload::Silent | Payload::Unknown => {
                 if let (Payload::Silent, Early::Flowing(at)) = (payload, self.early) {

@@ -36,7 +36,7 @@ const LOW: f32 = 8_000.0;
 const HIGH: f32 = 10_000.0;
 
 /// Samples that one packet may add: 60 ms. A tone of which more was lost begins late.
-const MOST: u16 = 480;
+pub(super) const MOST: u16 = 480;
 
 /// How far tones may run ahead of the time: a peer cannot have more of them sent than it could
 /// speak.

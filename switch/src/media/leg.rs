@@ -11,7 +11,8 @@ use yunling_switch_contract::{
 use super::events::LegEvents;
 use super::flow::Flow;
 use super::handle::{Ending, LegKey, Life};
-use super::heard::{Heard, Said, What};
+use super::heard::{Heard, Now, Said, What};
+use super::jitter_buffer::JitterBuffer;
 use super::meter::Meter;
 use super::playout::Playout;
 use super::pressed::{KeyPacket, Pressed};
@@ -19,7 +20,7 @@ use super::relay::DATAGRAM_LEN;
 use super::socket::{Inbox, LegSockets, Port};
 use super::srtp::Srtp;
 use super::taps::Taps;
-use super::track::{Now, Track, limited};
+use super::timeline::limited;
 use super::webrtc::WebRtc;
 use super::{Agreed, g711, rtp, wheel};
 use crate::random;
@@ -151,23 +152,19 @@ impl Leg {
         usize::from(ms) * usize::from(SAMPLES_PER_MS)
     }
 
-    /// Lays what the peer said just now out on its track; `now` is the position that is read next.
-    pub(super) fn lay_out(&mut self, heard: &Heard, now: Now) {
+    /// Keeps what the peer said just now for those who hear it mixed.
+    pub(super) fn buffer(&mut self, heard: &Heard, now: Now) {
         let Some(flow) = &mut self.flow else { return };
-        let track = flow.track.get_or_insert_with(|| Box::new(Track::new()));
+        let buffer = flow.jitter_buffer.get_or_insert_with(|| Box::new(JitterBuffer::new()));
         for (said, payload) in heard.packets() {
-            if let What::Audio(codec) = said.what {
-                let linear = g711::linear(codec);
-                let samples = payload.iter().map(|code| linear[usize::from(*code)]);
-                track.write((said.ssrc, said.timestamp), now.came(said.arrived), samples);
-            }
+            buffer.write(said, payload, now.arrival(said));
         }
     }
 
-    /// Adds what the peer says from a position on to a mix.
-    pub(super) fn add_to(&self, position: u64, mix: &mut [i32]) {
-        if let Some(track) = self.flow.as_ref().and_then(|flow| flow.track.as_ref()) {
-            track.add(position, mix);
+    /// Adds the peer's frame that ends at a position to a mix.
+    pub(super) fn add_to(&mut self, position: i64, mix: &mut [i32]) {
+        if let Some(buffer) = self.flow.as_mut().and_then(|flow| flow.jitter_buffer.as_mut()) {
+            buffer.add_to(position, mix);
         }
     }
 
@@ -190,21 +187,17 @@ impl Leg {
             taps.packets(TapTrack::Outbound, heard);
         }
         let now = Instant::now();
-        let Flow { agreed, sender, hearing, relay, .. } = flow;
         let is_passed = |said: &Said| !keys_alone || said.what == What::Event;
         for packet in heard.packets().filter(|packet| is_passed(packet.0)) {
-            if !relay.has_room(now) {
-                sender.leave_out(packet.0);
+            if flow.relay.has_room(now) {
+                let count = |left| meter.passed(left);
+                flow.with_relay(&mut self.sockets, buffer, count, |relay, outlet| {
+                    relay.pass_on(packet, outlet, now)
+                });
+            } else {
+                flow.sender.leave_out(packet.0);
                 meter.passed(false);
-                continue;
             }
-            let Some(ready) = relay.datagram(packet, agreed, sender, buffer, now) else { continue };
-            let datagram = &buffer[..ready.length];
-            let left = self.sockets.send_rtp(datagram, hearing.peer());
-            if left {
-                sender.sent(datagram.len() - rtp::HEADER_LEN);
-            }
-            meter.passed(left);
         }
     }
 
@@ -274,6 +267,16 @@ impl Leg {
         }
         let codec = flow.agreed.codec;
         let samples = u16::from(flow.agreed.frame_ms()) * SAMPLES_PER_MS;
+        let is_relayed =
+            self.playout.is_none() && (background.is_none() || flow.relay.is_pressing(due.at));
+        if flow.agreed.send && (is_relayed || flow.has_dtmf()) {
+            let count = |left| meter.passed(left);
+            flow.with_relay(&mut self.sockets, buffer, count, |relay, outlet| {
+                relay.flush_if_idle(outlet, due.at);
+            });
+        } else {
+            flow.relay.discard();
+        }
         let sent_dtmf = flow.send_dtmf(samples, &mut self.sockets, buffer, due.at);
         let datagram = &mut buffer[..rtp::HEADER_LEN + usize::from(samples)];
         let (header, payload) = datagram.split_at_mut(rtp::HEADER_LEN);

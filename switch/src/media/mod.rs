@@ -8,11 +8,9 @@
 //!
 //! Where to look: `shard` is the loop, `wheel` says when each leg's next frame is due, `leg` sends
 //! it, `hearing` and `reports` take what comes to the RTP and the RTCP port. `ties` says who hears
-//! whom: packets of one party alone go through `relay` as they come, several are laid out on their
-//! `track` and mixed, `takes` are the recordings, and `taps` copy audio to media streams.
-//! `rtp`, `rtcp`, `latch`, `reception`, `sender`,
-//! `playout`, `telephone_event`, `key_tone`, `goertzel`, `g711`, `relay`, `ties`, `track`, `silence`
-//! and `wheel` are pure.
+//! whom. One party's packets go through `relay` as they come; several parties are mixed, each from
+//! its `jitter_buffer`. `takes` are the recordings, which `stereo` mixes from one `track` per leg.
+//! `taps` copy audio to media streams. The modules that decide are pure, and say so.
 //!
 //! Choices:
 //! - An answered leg always hears something: silence frames go out between plays, because carriers
@@ -29,7 +27,7 @@
 //!   its schedule: no sample of a play is lost, and RTP timestamps jump by the time that passed.
 //! - Early media is heard from the first description on; until the answer its peer is sent a packet of
 //!   silence now and then, which opens the way through gateways that wait for one, and nobody's voice.
-//! - Who hears one party hears its packets: undecoded where the codecs are equal, keys as keys (as
+//! - Who hears one party hears its packets: undecoded, cut to its own packet length, keys as keys (as
 //!   tones where no telephone-event was agreed on), gaps as gaps. Who hears several, or one under an
 //!   announcement, hears no keys.
 //! - Recordings hold no telephone-events: what is pressed may be a card's number.
@@ -38,7 +36,9 @@
 
 mod agreed;
 mod cname;
+mod concealment;
 mod config;
+mod delay;
 mod events;
 mod figures;
 mod flow;
@@ -48,11 +48,14 @@ mod handle;
 mod heard;
 mod hearing;
 mod homes;
+mod jitter_buffer;
 mod key_pairs;
 mod key_tone;
 mod latch;
 mod leg;
 mod meter;
+mod packet_queue;
+mod packetizer;
 mod plane;
 mod playout;
 mod poll;
@@ -68,10 +71,12 @@ mod shard;
 mod silence;
 mod socket;
 mod srtp;
+mod stereo;
 mod takes;
 mod taps;
 mod telephone_event;
 mod ties;
+mod timeline;
 mod track;
 mod wall_clock;
 mod webrtc;

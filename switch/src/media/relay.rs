@@ -1,15 +1,17 @@
-//! What one leg's peer says on its way to another leg's peer: the datagram that goes out for one
+//! What one leg's peer says on its way to another leg's peer: the datagrams that go out for those
 //! that came in, and how many may.
 //!
-//! Equal codecs are copied, the two laws translated by table. A key goes on as the key that it is,
+//! Audio is cut to the listener's packet length if it has another. Equal codecs are copied, the two
+//! laws translated by table. A key goes on as the key that it is,
 //! under the payload type that the other side agreed on; where it agreed on none, its tone is made.
 //! What cannot be passed on leaves no gap in the numbering, what was lost does. Pure.
 
 use std::time::{Duration, Instant};
 
 use super::heard::{Said, What};
-use super::key_tone::KeyTone;
-use super::rtp;
+use super::key_tone::{self, KeyTone};
+use super::packetizer::Packetizer;
+use super::rtp::{self, Header};
 use super::sender::Sender;
 use super::{Agreed, g711};
 
@@ -50,6 +52,13 @@ pub(super) struct Relay {
     /// The key that was passed on last.
     key: Option<Key>,
     tone: KeyTone,
+    packetizer: Packetizer,
+    budget: Budget,
+}
+
+/// Limits the packet rate.
+#[derive(Debug)]
+struct Budget {
     /// Packets that may follow now.
     room: u32,
     /// When the last one of `room` was gained.
@@ -67,19 +76,26 @@ struct Key {
     at: Instant,
 }
 
-/// A datagram that is ready to go.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Ready {
-    /// Octets of the buffer.
-    pub(super) length: usize,
-    /// Samples that it holds.
-    pub(super) samples: u16,
+/// The stream to the listener.
+pub(super) struct Outlet<'a> {
+    pub(super) agreed: &'a Agreed,
+    pub(super) sender: &'a mut Sender,
+    /// Scratch space.
+    pub(super) buffer: &'a mut [u8; DATAGRAM_LEN],
+    /// Sends a datagram, and returns whether it left.
+    pub(super) send: &'a mut dyn FnMut(&[u8]) -> bool,
 }
 
 impl Relay {
     /// Nothing was passed on yet.
     pub(super) fn new() -> Self {
-        Self { passed: None, key: None, tone: KeyTone::default(), room: MOST_AT_ONCE, gained: None }
+        Self {
+            passed: None,
+            key: None,
+            tone: KeyTone::default(),
+            packetizer: Packetizer::default(),
+            budget: Budget { room: MOST_AT_ONCE, gained: None },
+        }
     }
 
     /// Whether another leg's packets keep the peer supplied.
@@ -96,6 +112,132 @@ impl Relay {
 
     /// Whether one more packet may go: a peer that is flooded floods nobody else.
     pub(super) fn has_room(&mut self, now: Instant) -> bool {
+        self.budget.spend(now)
+    }
+
+    /// Passes a packet on. Returns false if the listener cannot take it.
+    pub(super) fn pass_on(
+        &mut self,
+        (said, payload): (&Said, &[u8]),
+        outlet: &mut Outlet<'_>,
+        now: Instant,
+    ) -> bool {
+        let passed = match said.what {
+            What::Audio(_) if self.is_covered_by_key(payload, outlet.agreed, now) => None,
+            What::Audio(_) => self.audio(said, payload, outlet, now),
+            What::Event => self.event(said, payload, outlet, now),
+            What::Other => None,
+        };
+        if passed.is_some() {
+            self.passed = Some(now);
+        } else {
+            self.packetizer.pause();
+            outlet.sender.leave_out(said);
+        }
+        passed.is_some()
+    }
+
+    /// Sends the audio that waits for a full packet, if the source has stopped.
+    pub(super) fn flush_if_idle(&mut self, outlet: &mut Outlet<'_>, now: Instant) {
+        if let Some(passed) = self.passed.filter(|passed| now >= *passed + PASSED_FOR) {
+            self.flush(outlet, passed);
+        }
+    }
+
+    /// Drops that audio, because the listener hears something else.
+    pub(super) fn discard(&mut self) {
+        self.packetizer.flush(&mut |_, _| ());
+    }
+
+    fn flush(&mut self, outlet: &mut Outlet<'_>, now: Instant) {
+        self.packetizer.flush(&mut |said, frame| {
+            if self.budget.spend(now) {
+                outlet.audio(said, frame, now);
+            }
+        });
+    }
+
+    /// Some peers send audio during a key. It cannot share the stream with the key's tone, or be cut
+    /// to another length between the key's packets.
+    fn is_covered_by_key(&self, audio: &[u8], agreed: &Agreed, now: Instant) -> bool {
+        self.key.is_some_and(|key| !key.has_ended && now < key.at + PRESSED_FOR)
+            && (agreed.telephone_event.is_none() || audio.len() != agreed.frame_samples())
+    }
+
+    fn audio(
+        &mut self,
+        said: &Said,
+        payload: &[u8],
+        outlet: &mut Outlet<'_>,
+        now: Instant,
+    ) -> Option<()> {
+        let frame = outlet.agreed.frame_samples();
+        if payload.is_empty() {
+            return None;
+        }
+        if payload.len() == frame && !self.packetizer.is_active() {
+            return outlet.audio(said, payload, now);
+        }
+        // The packet has paid for one frame.
+        let mut is_paid = true;
+        self.packetizer.push(said, payload, frame, &mut |said, frame| {
+            if std::mem::take(&mut is_paid) || self.budget.spend(now) {
+                outlet.audio(said, frame, now);
+            }
+        });
+        Some(())
+    }
+
+    fn event(
+        &mut self,
+        said: &Said,
+        payload: &[u8],
+        outlet: &mut Outlet<'_>,
+        now: Instant,
+    ) -> Option<()> {
+        let event = payload.first_chunk::<EVENT_LEN>().filter(|event| event[0] < KEYS)?;
+        let source = (said.ssrc, said.timestamp);
+        let mut key = self.key.filter(|key| key.source == source).unwrap_or_else(|| {
+            self.flush(outlet, now);
+            Key { source, timestamp: None, has_ended: false, at: now }
+        });
+        let ends = !key.has_ended && event[1] & END != 0;
+        (key.at, key.has_ended) = (now, key.has_ended || ends);
+        let key = self.key.insert(key);
+        let Some(payload_type) = outlet.agreed.telephone_event else {
+            let passed = self.tone(said, event, outlet, now);
+            if ends {
+                self.flush(outlet, now);
+            }
+            return passed;
+        };
+        let mut header = outlet.sender.pass_on(said, payload_type, 0, now)?;
+        // With another timestamp or a marker, the rest would be a second key.
+        header.marker &= key.timestamp.is_none();
+        header.timestamp = *key.timestamp.get_or_insert(header.timestamp);
+        outlet.buffer[rtp::HEADER_LEN..][..EVENT_LEN].copy_from_slice(event);
+        outlet.finish(header, EVENT_LEN);
+        Some(())
+    }
+
+    fn tone(
+        &mut self,
+        said: &Said,
+        event: &[u8],
+        outlet: &mut Outlet<'_>,
+        now: Instant,
+    ) -> Option<()> {
+        let (codec, mut codes) = (outlet.agreed.codec, [0; key_tone::MOST as usize]);
+        let stretch = self.tone.extend(said.timestamp, event, codec, &mut codes, now)?;
+        let timestamp = said.timestamp.wrapping_add(stretch.offset.into());
+        let mut tone = Said::audio(codec, said.ssrc, said.sequence, timestamp);
+        tone.marker = said.marker;
+        self.audio(&tone, &codes[..stretch.samples.into()], outlet, now)
+    }
+}
+
+impl Budget {
+    fn spend(&mut self, now: Instant) -> bool {
         let gained = *self.gained.get_or_insert(now);
         let time = now.saturating_duration_since(gained);
         let more = u32::try_from(time.as_nanos() / PACE.as_nanos()).unwrap_or(u32::MAX);
@@ -107,79 +249,33 @@ impl Relay {
         self.room = self.room.saturating_sub(1);
         has_room
     }
+}
 
-    /// Makes the datagram that passes a packet on; none if the peer cannot take it.
-    pub(super) fn datagram(
-        &mut self,
-        (said, payload): (&Said, &[u8]),
-        agreed: &Agreed,
-        sender: &mut Sender,
-        buffer: &mut [u8; DATAGRAM_LEN],
-        now: Instant,
-    ) -> Option<Ready> {
-        let ready = self.passed_on((said, payload), agreed, sender, buffer, now);
-        if ready.is_some() {
-            self.passed = Some(now);
+impl Outlet<'_> {
+    /// Sends one frame of the listener's length.
+    fn audio(&mut self, said: &Said, frame: &[u8], now: Instant) -> Option<()> {
+        let What::Audio(codec) = said.what else { return None };
+        let header =
+            self.sender.pass_on(said, self.agreed.audio_type(), frame.len() as u16, now)?;
+        let body = &mut self.buffer[rtp::HEADER_LEN..][..frame.len()];
+        if codec == self.agreed.codec {
+            body.copy_from_slice(frame);
         } else {
-            sender.leave_out(said);
+            let codes = g711::translation(codec, self.agreed.codec);
+            for (code, said) in body.iter_mut().zip(frame) {
+                *code = codes[usize::from(*said)];
+            }
         }
-        ready
+        self.finish(header, frame.len());
+        Some(())
     }
 
-    fn passed_on(
-        &mut self,
-        (said, payload): (&Said, &[u8]),
-        agreed: &Agreed,
-        sender: &mut Sender,
-        buffer: &mut [u8; DATAGRAM_LEN],
-        now: Instant,
-    ) -> Option<Ready> {
-        let (head, body) = buffer.split_at_mut(rtp::HEADER_LEN);
-        let audio_type = agreed.audio_type();
-        let (header, length, samples) = match said.what {
-            What::Audio(codec) => {
-                let samples = u16::try_from(payload.len()).ok().filter(|samples| *samples > 0)?;
-                let body = body.get_mut(..payload.len())?;
-                let header = sender.pass_on(said, audio_type, samples, now)?;
-                if codec == agreed.codec {
-                    body.copy_from_slice(payload);
-                } else {
-                    let codes = g711::translation(codec, agreed.codec);
-                    for (code, said) in body.iter_mut().zip(payload) {
-                        *code = codes[usize::from(*said)];
-                    }
-                }
-                (header, payload.len(), samples)
-            }
-            What::Event => {
-                let event = payload.first_chunk::<EVENT_LEN>().filter(|event| event[0] < KEYS)?;
-                let source = (said.ssrc, said.timestamp);
-                let new = Key { source, timestamp: None, has_ended: false, at: now };
-                let key =
-                    self.key.insert(self.key.filter(|key| key.source == source).unwrap_or(new));
-                (key.at, key.has_ended) = (now, key.has_ended || event[1] & END != 0);
-                match agreed.telephone_event {
-                    Some(payload_type) => {
-                        let mut header = sender.pass_on(said, payload_type, 0, now)?;
-                        // With another timestamp or a marker, the rest would be a second key.
-                        header.marker &= key.timestamp.is_none();
-                        header.timestamp = *key.timestamp.get_or_insert(header.timestamp);
-                        body[..EVENT_LEN].copy_from_slice(event);
-                        (header, EVENT_LEN, 0)
-                    }
-                    None => {
-                        let stretch =
-                            self.tone.extend(said.timestamp, event, agreed.codec, body, now)?;
-                        let said = said.later(stretch.offset);
-                        let header = sender.pass_on(&said, audio_type, stretch.samples, now)?;
-                        (header, usize::from(stretch.samples), stretch.samples)
-                    }
-                }
-            }
-            What::Other => return None,
-        };
-        head.copy_from_slice(&header.to_bytes());
-        Some(Ready { length: rtp::HEADER_LEN + length, samples })
+    /// Sends the payload that is in the buffer.
+    fn finish(&mut self, header: Header, length: usize) {
+        self.buffer[..rtp::HEADER_LEN].copy_from_slice(&header.to_bytes());
+        if (self.send)(&self.buffer[..rtp::HEADER_LEN + length]) {
+            self.sender.sent(length);
+        }
     }
 }
 
@@ -217,7 +313,9 @@ mod tests {
                 let [high, low] = (step * 160).to_be_bytes();
                 let (event, mut buffer) =
                     ([1, u8::from(step == 6) << 7, high, low], [0; DATAGRAM_LEN]);
-                relay.datagram((&said, &event), &agreed, &mut sender, &mut buffer, now);
+                let (sender, send) = (&mut sender, &mut |_: &[u8]| true);
+                let mut outlet = Outlet { agreed: &agreed, sender, buffer: &mut buffer, send };
+                relay.pass_on((&said, &event), &mut outlet, now);
                 sent.extend(rtp::parse(&buffer).map(|packet| (packet.marker, packet.timestamp)));
             }
             let expected: Vec<_> = (0..6).map(|index| (index == 0, 5_000)).collect();

@@ -37,11 +37,22 @@ struct Passing {
     our_timestamp: u32,
     /// Sequence numbers since its first packet that was passed on; no more than matter.
     span: u16,
+    /// Our timestamp at the end of its latest audio, or at the start of a later event.
+    our_end: u32,
+    /// The source's timestamp of its latest event.
+    event: Option<u32>,
 }
 
 /// Sequence numbers by which a passed stream may jump before it counts as another one
 /// (RFC 3550 §A.1).
 const MAX_JUMP: u16 = 3_000;
+
+/// Audio that is further ahead of the clock than this (200 ms), without loss, has jumped.
+const MAX_AUDIO_LEAD: i32 = 1_600;
+/// The same for a new event, in either direction (2 s). Events are stamped with their start.
+const MAX_EVENT_OFFSET: u32 = 16_000;
+/// After a jump, audio follows on directly unless this much time (100 ms) has passed.
+const MIN_PAUSE: i32 = 800;
 
 impl Sender {
     /// A stream that begins at these numbers, which ought to be random (RFC 3550 §5.1).
@@ -60,8 +71,9 @@ impl Sender {
     }
 
     /// The header under which another stream's packet is passed on as ours: its gaps stay gaps, so
-    /// that the peer knows what was lost, and its order stays as it came. None for what is older
-    /// than the stream's first packet that was passed.
+    /// that the peer knows what was lost, and its order stays as it came. A jump in its timestamps
+    /// is removed. None for what is older than the stream's first packet that was passed, or than
+    /// the last jump.
     pub(super) fn pass_on(
         &mut self,
         said: &Said,
@@ -84,23 +96,24 @@ impl Sender {
         }
         let sequence = passing.our_sequence.wrapping_add_signed(ahead);
         let later = said.timestamp.wrapping_sub(passing.timestamp);
-        let timestamp = passing.our_timestamp.wrapping_add(later);
-        if ahead > 0 {
+        let mut timestamp = passing.our_timestamp.wrapping_add(later);
+        if ahead > 0 || is_new {
+            let mut span = passing.span.saturating_add_signed(ahead).min(MAX_JUMP);
+            if !is_new && let Some(resumed) = self.after_jump(&passing, said, samples, now) {
+                (timestamp, span) = (resumed, 0);
+            }
             self.passing = Some(Passing {
                 ssrc: said.ssrc,
                 sequence: said.sequence,
                 timestamp: said.timestamp,
                 our_sequence: sequence,
                 our_timestamp: timestamp,
-                span: passing.span.saturating_add_signed(ahead).min(MAX_JUMP),
+                span,
+                our_end: latest(passing.our_end, timestamp.wrapping_add(samples.into())),
+                event: if samples == 0 { Some(said.timestamp) } else { passing.event },
             });
-        }
-        if ahead > 0 || is_new {
             self.sequence = sequence.wrapping_add(1);
-            let end = timestamp.wrapping_add(u32::from(samples));
-            if end.wrapping_sub(self.timestamp).cast_signed() > 0 {
-                self.timestamp = end;
-            }
+            self.timestamp = latest(self.timestamp, timestamp.wrapping_add(samples.into()));
             // An event's packets all bear the time of its beginning, which is over.
             if samples > 0 || is_new {
                 self.last = Some((timestamp, now));
@@ -109,6 +122,35 @@ impl Sender {
         self.marker = false;
         let marker = is_new || said.marker;
         Some(Header { marker, payload_type, sequence, timestamp, ssrc: self.ssrc })
+    }
+
+    /// Our timestamp for the stream's newest packet, if the source's has jumped.
+    fn after_jump(
+        &self,
+        passing: &Passing,
+        said: &Said,
+        samples: u16,
+        now: Instant,
+    ) -> Option<u32> {
+        let later = said.timestamp.wrapping_sub(passing.timestamp);
+        let timestamp = passing.our_timestamp.wrapping_add(later);
+        let since = |earlier: u32| timestamp.wrapping_sub(earlier).cast_signed();
+        let lost = said.sequence.wrapping_sub(passing.sequence) - 1;
+        let expected = passing.our_end.wrapping_add(u32::from(lost) * u32::from(samples));
+        if samples > 0 && since(passing.our_end) >= 0 && since(expected) <= 0 {
+            return None;
+        }
+        let by_clock = self.timestamp_at(now)?;
+        if samples == 0 {
+            let has_jumped = passing.event != Some(said.timestamp)
+                && since(by_clock).unsigned_abs() > MAX_EVENT_OFFSET
+                && later.cast_signed().unsigned_abs() > MAX_EVENT_OFFSET;
+            // Two events with one timestamp would be one key.
+            return has_jumped.then(|| latest(by_clock, expected.wrapping_add(1)));
+        }
+        let has_jumped = since(passing.our_end) < 0 || since(by_clock) > MAX_AUDIO_LEAD;
+        let has_paused = by_clock.wrapping_sub(expected).cast_signed() > MIN_PAUSE;
+        has_jumped.then_some(if has_paused { by_clock } else { expected })
     }
 
     /// A packet of the stream that is passed on is not: those after it follow on without a gap.
@@ -128,8 +170,7 @@ impl Sender {
 
     fn begin_passing(&mut self, said: &Said, now: Instant) -> Passing {
         let by_clock = self.timestamp_at(now).unwrap_or(self.timestamp);
-        let is_later = by_clock.wrapping_sub(self.timestamp).cast_signed() > 0;
-        let our_timestamp = if is_later { by_clock } else { self.timestamp };
+        let our_timestamp = latest(self.timestamp, by_clock);
         let passing = Passing {
             ssrc: said.ssrc,
             sequence: said.sequence,
@@ -137,6 +178,8 @@ impl Sender {
             our_sequence: self.sequence,
             our_timestamp,
             span: 0,
+            our_end: our_timestamp,
+            event: None,
         };
         self.passing = Some(passing);
         passing
@@ -213,6 +256,11 @@ impl Sender {
         let (timestamp, due) = self.last?;
         Some(timestamp.wrapping_add(samples_in(now.saturating_duration_since(due))))
     }
+}
+
+/// The later of two timestamps.
+fn latest(one: u32, other: u32) -> u32 {
+    if other.wrapping_sub(one).cast_signed() > 0 { other } else { one }
 }
 
 /// Samples that fit into a time, modulo 2^32 as timestamps are.

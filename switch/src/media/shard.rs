@@ -8,18 +8,17 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use tokio::sync::mpsc;
-use yunling_switch_contract::{LegId, RecordingId};
+use yunling_switch_contract::RecordingId;
 
 use super::handle::{Command, LegKey};
-use super::heard::{Heard, What};
+use super::heard::{Heard, Now, What};
 use super::leg::{Due, EndedLeg, Leg, SAMPLES_PER_MS};
 use super::meter::Meter;
 use super::poll::{Poll, READY_AT_ONCE};
 use super::relay::DATAGRAM_LEN;
 use super::socket::{Inbox, Port, arriving_now};
-use super::takes::{FRAME, Takes};
+use super::takes::Takes;
 use super::ties::Ties;
-use super::track::{BEHIND, Now};
 use super::wheel::{SLOT_MS, Wheel};
 use crate::recording::RecorderLink;
 
@@ -33,9 +32,11 @@ const MOST_BEHIND: Duration = Duration::from_millis(200);
 /// Commands carried out between two looks at the slots.
 const COMMANDS_AT_ONCE: usize = 256;
 
-/// Reads of one socket before the slots are served. After a stall, recordings move on to the present,
-/// so the packets that waited must be read first. Six reads fill a leg's track.
+/// Reads of one socket before the slots are served: about a second of packets.
 const READS_AT_ONCE: usize = 6;
+
+/// Reads that empty a socket's buffer.
+const READS_TO_DRAIN: usize = 40;
 
 /// One media thread and all it owns.
 pub(super) struct Shard {
@@ -86,17 +87,16 @@ impl Schedule {
         self.start + Duration::from_millis(slot * SLOT_MS)
     }
 
-    /// The first sample of a slot on the shard's clock, which counts what was left out too: a track
-    /// is as long as the time, whatever was sent meanwhile.
-    fn position(&self, slot: u64) -> u64 {
-        (slot + self.skipped) * SLOT_MS * u64::from(SAMPLES_PER_MS)
+    /// The first sample of a slot on the shard's clock, which also counts skipped slots.
+    fn position(&self, slot: u64) -> i64 {
+        ((slot + self.skipped) * SLOT_MS * u64::from(SAMPLES_PER_MS)).cast_signed()
     }
 
     /// The same of an instant.
-    fn position_at(&self, now: Instant) -> u64 {
+    fn position_at(&self, now: Instant) -> i64 {
         let time = now.saturating_duration_since(self.start).as_micros();
         let samples = time * u128::from(SAMPLES_PER_MS) / 1_000;
-        self.position(0) + u64::try_from(samples).unwrap_or(u64::MAX)
+        self.position(0) + samples as i64
     }
 
     /// Moves the schedule if it is too far behind; gives the slots left out.
@@ -160,7 +160,7 @@ impl Shard {
         for seat in self.by_key.values().copied().collect::<Vec<_>>() {
             self.end(seat);
         }
-        self.takes.end_all();
+        self.takes.end_all(self.position());
         self.legs.store(0, Ordering::Relaxed);
         self.takes.drain();
     }
@@ -246,14 +246,13 @@ impl Shard {
                 self.settle_overlay(seat);
             }
             Command::Record(recording, home) => {
-                // Whom it took down until now is heard until now.
-                self.catch_up(recording.id);
+                self.drain_recorded(recording.id);
                 self.takes.begin(*recording, home, self.position());
                 self.settle_takes();
             }
             Command::StopRecording(id) => {
-                self.catch_up(id);
-                self.takes.end(id);
+                self.drain_recorded(id);
+                self.takes.end(id, self.position());
                 self.settle_takes();
             }
             Command::AwaitKeys(key, on) => {
@@ -273,6 +272,9 @@ impl Shard {
             }
             Command::Close(key) => {
                 if let Some(seat) = self.by_key.get(&key).copied() {
+                    if self.takes.records(seat) {
+                        self.read_up_to(READS_TO_DRAIN, seat, Port::Rtp);
+                    }
                     self.end(seat);
                     self.vacate(key, seat);
                 }
@@ -304,12 +306,7 @@ impl Shard {
         for _ in 0..=self.by_key.len() * 2 / READY_AT_ONCE {
             for index in 0..ready {
                 let Some((seat, port)) = self.poll.socket(index) else { continue };
-                for _ in 0..READS_AT_ONCE {
-                    self.read(seat, port);
-                    if !self.inbox.was_full() {
-                        break;
-                    }
-                }
+                self.read_up_to(READS_AT_ONCE, seat, port);
             }
             if ready < READY_AT_ONCE {
                 break;
@@ -318,9 +315,18 @@ impl Shard {
         }
     }
 
+    fn read_up_to(&mut self, reads: usize, seat: u32, port: Port) {
+        for _ in 0..reads {
+            self.read(seat, port);
+            if !self.inbox.was_full() {
+                break;
+            }
+        }
+    }
+
     fn read(&mut self, seat: u32, port: Port) {
         let passed = !self.ties.passed_to(seat).is_empty();
-        self.heard.begin(passed || self.ties.is_tracked(seat));
+        self.heard.begin(passed || self.ties.is_mixed(seat) || self.takes.records(seat));
         let sound = guarded(&mut self.seats, seat, |leg| {
             leg.receive(port, &mut self.inbox, &mut self.heard, &mut self.meter);
         });
@@ -333,15 +339,11 @@ impl Shard {
 
     /// What a leg's peer has just said goes to those who hear it.
     fn hand_on(&mut self, seat: u32) {
-        if self.ties.is_tracked(seat) {
-            let now = Now {
-                position: self.schedule.position_at(Instant::now()),
-                arrived: arriving_now(),
-                // Recordings have taken down what is before this, but for a part of a frame.
-                oldest: self.position().saturating_sub(BEHIND + FRAME as u64),
-            };
-            let sound = guarded(&mut self.seats, seat, |leg| leg.lay_out(&self.heard, now));
-            if !sound {
+        let is_mixed = self.ties.is_mixed(seat);
+        if is_mixed || self.takes.records(seat) {
+            let now = Now { position: self.position(), arrived: arriving_now() };
+            self.takes.write(seat, &self.heard, now);
+            if is_mixed && !guarded(&mut self.seats, seat, |leg| leg.buffer(&self.heard, now)) {
                 self.end(seat);
                 return;
             }
@@ -378,9 +380,9 @@ impl Shard {
         sound
     }
 
-    /// The first sample of the slot that is due next.
-    fn position(&self) -> u64 {
-        self.schedule.position(self.schedule.next)
+    /// The present on the shard's clock.
+    fn position(&self) -> i64 {
+        self.schedule.position_at(Instant::now())
     }
 
     /// Mixes what a leg hears of others in the frame that is due; false if it hears nothing so.
@@ -392,37 +394,28 @@ impl Shard {
         }
         self.mix.clear();
         self.mix.resize(leg.frame_samples(), 0);
-        // Tracks are laid out so far ahead that 20 ms can be read at the present. A longer frame
-        // ends there too and begins earlier, or its end would be silent.
-        let ahead = self.mix.len().saturating_sub(FRAME) as u64;
-        let from = self.schedule.position(slot).saturating_sub(ahead);
-        for source in sources {
-            if let Some(Some(Seat::Live(leg))) = self.seats.get(*source as usize) {
-                leg.add_to(from, &mut self.mix);
-            }
+        let position = self.schedule.position(slot);
+        let failed = sources.iter().copied().find(|source| {
+            !guarded(&mut self.seats, *source, |leg| leg.add_to(position, &mut self.mix))
+        });
+        if let Some(source) = failed {
+            self.end(source);
         }
         true
     }
 
-    /// Recordings take down what is over.
-    fn take_down(&mut self) {
-        if !self.takes.is_empty() {
-            let said = said(&self.ties, &self.seats);
-            self.takes.advance(self.position(), said);
+    /// Reads the packets that wait for a recording, before it ends or its legs change.
+    fn drain_recorded(&mut self, id: RecordingId) {
+        for leg in self.takes.legs(id) {
+            if let Some(seat) = self.ties.seat_of(&leg) {
+                self.read_up_to(READS_TO_DRAIN, seat, Port::Rtp);
+            }
         }
-    }
-
-    /// A recording takes down what was said up to the present.
-    fn catch_up(&mut self, id: RecordingId) {
-        let said = said(&self.ties, &self.seats);
-        self.takes.catch_up(id, self.position(), said);
     }
 
     /// After a recording, or a leg of one, has begun or ended.
     fn settle_takes(&mut self) {
-        let ties = &self.ties;
-        self.takes.end_deserted(|leg| ties.seat_of(leg).is_some());
-        self.ties.record(self.takes.legs());
+        self.takes.find_legs(|leg| self.ties.seat_of(leg), self.position());
     }
 
     /// An announcement to a leg may have begun or ended.
@@ -471,7 +464,7 @@ impl Shard {
             }
         }
         self.due = legs;
-        self.take_down();
+        self.takes.advance(self.schedule.position_at(now), left_out > 0);
     }
 
     /// Ends the legs whose commands were lost, and forgets those whose handle is gone.
@@ -521,11 +514,6 @@ impl Shard {
 
     /// Ends a leg; its seat stays taken until its handle goes.
     fn end(&mut self, seat: u32) {
-        if let Some(Seat::Live(leg)) = &self.seats[seat as usize] {
-            // Its last words go with it.
-            let said = said(&self.ties, &self.seats);
-            self.takes.catch_up_with(leg.id(), self.position(), said);
-        }
         match self.seats[seat as usize].take() {
             Some(Seat::Live(mut leg)) => {
                 self.wheel.remove(seat);
@@ -547,17 +535,6 @@ impl Shard {
         self.seats[seat as usize] = None;
         self.free.push(seat);
         self.legs.fetch_sub(1, Ordering::Relaxed);
-    }
-}
-
-/// Adds what legs say from a position on to a mix.
-fn said(ties: &Ties, seats: &[Option<Seat>]) -> impl Fn(&[LegId], u64, &mut [i32]) {
-    move |legs, position, mix| {
-        for seat in legs.iter().filter_map(|leg| ties.seat_of(leg)) {
-            if let Some(Some(Seat::Live(leg))) = seats.get(seat as usize) {
-                leg.add_to(position, mix);
-            }
-        }
     }
 }
 

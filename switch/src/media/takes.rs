@@ -1,26 +1,24 @@
-//! A shard's recordings: each takes both sides down frame by frame from the legs' tracks, and hands
-//! them on a second at a time. Nothing here waits for a disk.
+//! A shard's recordings. Each gets its legs' packets as they arrive, and hands its audio to the
+//! recorder once a second. Nothing here waits for a disk.
 
 use std::collections::VecDeque;
 use std::time::{Duration, Instant};
 
 use yunling_switch_contract::{LegId, Recording, RecordingId, SAMPLE_RATE_HZ};
 
+use super::heard::{Heard, Now};
 use super::homes::Home;
-use super::track::{BEHIND, limited};
+use super::stereo::{Chunk, Stereo};
 use crate::recording::{Order, RecorderLink, RecordingOwner};
 
-/// Samples of a side that are mixed at once.
-pub(super) const FRAME: usize = 160;
-
-/// Samples of both sides that are handed on at once: a second's.
-const CHUNK: usize = 2 * SAMPLE_RATE_HZ as usize;
+/// After a stall, the shard gets this many samples (50 ms) to read the packets that waited.
+const CATCH_UP: i64 = 400;
 
 /// Chunks of one recording that wait while the recorder has no room: half a minute. Then the oldest
 /// is lost: it is silent in the file, and counted.
 const WAITING: usize = 30;
 
-/// Chunks of all recordings of a shard that wait: 64 MiB. Beyond, each recording keeps its newest.
+/// Chunks of all recordings of a shard that wait: 64 MiB and their drafts. Beyond, each recording keeps its newest.
 const WAITING_IN_ALL: usize = 2_048;
 
 /// How long a shard that ends waits for room with the recorder, and how long between two looks: a
@@ -34,23 +32,25 @@ pub(super) struct Takes {
     takes: Vec<Take>,
     /// Those that have ended, and wait for room with the recorder.
     ended: VecDeque<Take>,
+    /// For each seat, the takes that record it and its source in each.
+    by_seat: Vec<Vec<(usize, usize)>>,
+    /// No chunk is due before this position.
+    due: i64,
+    is_catching_up: bool,
 }
 
 /// One recording.
 struct Take {
     id: RecordingId,
-    sides: [Vec<LegId>; 2],
+    stereo: Stereo,
     /// A leg of it was there: it ends by itself with its last one.
     was_joined: bool,
-    /// The position that comes next.
-    next: u64,
-    chunk: Vec<i16>,
     /// Not handed over yet.
     begin: Option<Order>,
     /// Blocks before `waiting` that were thrown away and must become silence, or the file would be
     /// out of step with the time.
     skipped: u64,
-    waiting: VecDeque<Box<[i16]>>,
+    waiting: VecDeque<Chunk>,
     lost: u64,
     /// Keeps its owner's legs on this shard.
     _home: Home,
@@ -58,57 +58,78 @@ struct Take {
 
 impl Takes {
     pub(super) fn new(link: RecorderLink) -> Self {
-        Self { link, takes: Vec::new(), ended: VecDeque::new() }
+        Self {
+            link,
+            takes: Vec::new(),
+            ended: VecDeque::new(),
+            by_seat: Vec::new(),
+            due: 0,
+            is_catching_up: false,
+        }
     }
 
-    /// Begins a recording at a position, or changes whom it takes down.
-    pub(super) fn begin(&mut self, recording: Recording, home: Home, position: u64) {
+    /// Begins a recording, or changes its legs. Call [`Self::find_legs`] afterwards.
+    pub(super) fn begin(&mut self, recording: Recording, home: Home, now: i64) {
         let Recording { id, owner, leg, left, right, file } = recording;
         if let Some(take) = self.takes.iter_mut().find(|take| take.id == id) {
-            take.sides = [left, right];
+            take.stereo.set_legs([left, right]);
             return;
         }
         let mut take = Take {
             id,
-            sides: [left, right],
+            stereo: Stereo::new(now),
             was_joined: false,
-            next: position,
-            chunk: Vec::with_capacity(CHUNK),
             begin: Some(Order::Begin(id, RecordingOwner { owner, leg }, file)),
             skipped: 0,
             waiting: VecDeque::new(),
             lost: 0,
             _home: home,
         };
+        take.stereo.set_legs([left, right]);
         take.hand_on(&self.link);
+        self.due = self.due.min(take.stereo.due());
         self.takes.push(take);
     }
 
-    /// Ends a recording.
-    pub(super) fn end(&mut self, id: RecordingId) {
+    /// Ends a recording. Call [`Self::find_legs`] afterwards.
+    pub(super) fn end(&mut self, id: RecordingId, now: i64) {
         let Some(at) = self.takes.iter().position(|take| take.id == id) else { return };
         let crowded = self.is_crowded();
         let mut take = self.takes.swap_remove(at);
-        take.close_chunk(crowded);
+        take.advance(now, crowded, &self.link);
+        let last = take.stereo.finish(now);
+        take.queue(last, crowded);
         self.ended.push_back(take);
         self.hand_on_ended();
     }
 
-    /// Ends those whose legs have all gone: nobody will be heard in them, and a platform that forgot
-    /// one must not fill the disk with silence.
-    pub(super) fn end_deserted(&mut self, is_there: impl Fn(&LegId) -> bool) {
-        for take in &mut self.takes {
-            take.was_joined |= take.has_leg(&is_there);
+    /// Looks up the seats of the recorded legs, and ends the recordings whose legs have all gone: a
+    /// platform that forgot one must not fill the disk with silence.
+    pub(super) fn find_legs(&mut self, seat_of: impl Fn(&LegId) -> Option<u32>, now: i64) {
+        self.by_seat.iter_mut().for_each(Vec::clear);
+        let mut at = 0;
+        while let Some(take) = self.takes.get_mut(at) {
+            let mut is_joined = false;
+            for (source, leg) in take.stereo.legs() {
+                let Some(seat) = seat_of(leg).map(|seat| seat as usize) else { continue };
+                self.by_seat.resize_with(self.by_seat.len().max(seat + 1), Vec::new);
+                self.by_seat[seat].push((at, source));
+                is_joined = true;
+            }
+            if std::mem::replace(&mut take.was_joined, is_joined) && !is_joined {
+                let id = take.id;
+                self.end(id, now);
+            } else {
+                at += 1;
+            }
         }
-        let deserted = |take: &&Take| take.was_joined && !take.has_leg(&is_there);
-        let ids: Vec<_> = self.takes.iter().filter(deserted).map(|take| take.id).collect();
-        ids.into_iter().for_each(|id| self.end(id));
     }
 
     /// Ends all.
-    pub(super) fn end_all(&mut self) {
-        for id in self.takes.iter().map(|take| take.id).collect::<Vec<_>>() {
-            self.end(id);
+    pub(super) fn end_all(&mut self, now: i64) {
+        self.by_seat.clear();
+        while let Some(take) = self.takes.first() {
+            self.end(take.id, now);
         }
     }
 
@@ -130,9 +151,25 @@ impl Takes {
         }
     }
 
-    /// Whose sound is needed.
-    pub(super) fn legs(&self) -> Vec<LegId> {
-        self.takes.iter().flat_map(|take| take.sides.iter().flatten().cloned()).collect()
+    /// The legs of a recording.
+    pub(super) fn legs(&self, id: RecordingId) -> Vec<LegId> {
+        let legs =
+            self.takes.iter().filter(|take| take.id == id).flat_map(|take| take.stereo.legs());
+        legs.map(|(_, leg)| leg.clone()).collect()
+    }
+
+    /// Whether the leg on this seat is recorded.
+    pub(super) fn records(&self, seat: u32) -> bool {
+        self.by_seat.get(seat as usize).is_some_and(|takes| !takes.is_empty())
+    }
+
+    /// Takes the packets of the leg on this seat.
+    pub(super) fn write(&mut self, seat: u32, heard: &Heard, now: Now) {
+        for (take, source) in self.by_seat.get(seat as usize).into_iter().flatten() {
+            for (said, payload) in heard.packets() {
+                self.takes[*take].stereo.write(*source, said, payload, now.arrival(said));
+            }
+        }
     }
 
     /// Whether nothing is to be done.
@@ -145,56 +182,21 @@ impl Takes {
         self.takes.is_empty()
     }
 
-    /// Takes everything down that is [`BEHIND`] a position; `mix` adds what these legs say from a
-    /// position on.
-    pub(super) fn advance(&mut self, position: u64, mix: impl FnMut(&[LegId], u64, &mut [i32])) {
-        self.take_down(position.saturating_sub(BEHIND), |_| true, mix);
-    }
-
-    /// Takes down what is left of one recording, up to the present.
-    pub(super) fn catch_up(
-        &mut self,
-        id: RecordingId,
-        position: u64,
-        mix: impl FnMut(&[LegId], u64, &mut [i32]),
-    ) {
-        self.take_down(position, |take| take.id == id, mix);
-    }
-
-    /// The same for those that a leg is part of, before it leaves and its track goes with it. The
-    /// others still wait for what comes late.
-    pub(super) fn catch_up_with(
-        &mut self,
-        leg: &LegId,
-        position: u64,
-        mix: impl FnMut(&[LegId], u64, &mut [i32]),
-    ) {
-        self.take_down(position, |take| take.has_leg(|one| one == leg), mix);
-    }
-
-    fn take_down(
-        &mut self,
-        position: u64,
-        which: impl Fn(&Take) -> bool,
-        mut mix: impl FnMut(&[LegId], u64, &mut [i32]),
-    ) {
+    /// Hands on the chunks that are due, unless the shard has just stalled.
+    pub(super) fn advance(&mut self, now: i64, has_stalled: bool) {
         self.hand_on_ended();
+        // Only once, so that repeated stalls cannot stop the recordings.
+        if has_stalled && !self.takes.is_empty() && !self.is_catching_up {
+            (self.due, self.is_catching_up) = (now + CATCH_UP, true);
+        }
+        if now < self.due {
+            return;
+        }
         let crowded = self.is_crowded();
-        for take in self.takes.iter_mut().filter(|take| which(take)) {
-            while take.next + FRAME as u64 <= position {
-                let mut sides = [[0; FRAME]; 2];
-                for (legs, side) in take.sides.iter().zip(&mut sides) {
-                    mix(legs, take.next, side);
-                }
-                for (left, right) in sides[0].iter().zip(&sides[1]) {
-                    take.chunk.extend([limited(*left), limited(*right)]);
-                }
-                take.next += FRAME as u64;
-                if take.chunk.len() >= CHUNK {
-                    take.close_chunk(crowded);
-                    take.hand_on(&self.link);
-                }
-            }
+        (self.due, self.is_catching_up) = (i64::MAX, false);
+        for take in &mut self.takes {
+            take.advance(now, crowded, &self.link);
+            self.due = self.due.min(take.stereo.due());
         }
     }
 
@@ -218,20 +220,23 @@ impl Takes {
 }
 
 impl Take {
-    fn has_leg(&self, is_there: impl Fn(&LegId) -> bool) -> bool {
-        self.sides.iter().flatten().any(is_there)
+    fn advance(&mut self, now: i64, crowded: bool, link: &RecorderLink) {
+        while let Some(chunk) = self.stereo.chunk(now) {
+            self.queue(chunk, crowded);
+            self.hand_on(link);
+        }
     }
 
-    fn close_chunk(&mut self, crowded: bool) {
-        let chunk = std::mem::replace(&mut self.chunk, Vec::with_capacity(CHUNK));
-        if !chunk.is_empty() {
-            self.waiting.push_back(chunk.into_boxed_slice());
+    fn queue(&mut self, chunk: Chunk, crowded: bool) {
+        if let Some(previous) = self.waiting.back_mut() {
+            previous.drop_draft();
         }
+        self.waiting.push_back(chunk);
         let most = if crowded { 1 } else { WAITING };
         while self.waiting.len() > most
             && let Some(oldest) = self.waiting.pop_front()
         {
-            let blocks = (oldest.len() / 2) as u64;
+            let blocks = (oldest.settled / 2) as u64;
             self.skipped += blocks;
             self.lost += blocks;
         }
@@ -251,10 +256,10 @@ impl Take {
             }
             self.skipped = 0;
         }
-        while let Some(samples) = self.waiting.pop_front() {
-            if let Err(order) = link.send(Order::Samples(self.id, samples)) {
-                if let Order::Samples(_, samples) = order {
-                    self.waiting.push_front(samples);
+        while let Some(Chunk { samples, settled }) = self.waiting.pop_front() {
+            if let Err(order) = link.send(Order::Samples(self.id, samples, settled)) {
+                if let Order::Samples(_, samples, _) = order {
+                    self.waiting.push_front(Chunk { samples, settled });
                 }
                 return false;
             }
@@ -268,9 +273,12 @@ mod tests {
     use std::sync::Arc;
     use std::sync::mpsc::Receiver;
 
-    use yunling_switch_contract::Owner;
+    use yunling_switch_contract::{Codec, Owner};
 
+    use super::super::g711;
+    use super::super::heard::What;
     use super::super::homes::Homes;
+    use super::super::rtp::Packet;
     use super::*;
 
     fn takes(room: usize) -> (Takes, Receiver<Order>) {
@@ -287,56 +295,94 @@ mod tests {
         takes.begin(recording, home, 0);
     }
 
-    /// The leg `a` says 1, 2, 3… second by second, `b` its negative.
-    fn said(legs: &[LegId], position: u64, mix: &mut [i32]) {
-        for leg in legs {
-            let sign = if leg.as_str() == "a" { 1 } else { -1 };
-            mix.iter_mut().for_each(|sum| *sum += sign * (position as i32 / 8_000 + 1));
+    fn find_legs(takes: &mut Takes, present: &[&str]) {
+        let seat_of = |leg: &LegId| (0..).zip(present).find(|(_, name)| leg.as_str() == **name);
+        takes.find_legs(|leg| seat_of(leg).map(|(seat, _)| seat), 0);
+    }
+
+    /// Sends packet `n` of a seat, whose code is the number of its second. Seat 1 has the other sign.
+    fn send(takes: &mut Takes, seat: u32, n: u32, now: i64) {
+        let payload = &[(n / 50 + 1) as u8 | (seat as u8) << 7; 160];
+        let (sequence, timestamp) = (n as u16, n * 160);
+        let packet =
+            Packet { marker: false, payload_type: 8, sequence, timestamp, ssrc: 1, payload };
+        let mut heard = Heard::default();
+        heard.begin(true);
+        heard.keep(&packet, What::Audio(Codec::Pcma), 0);
+        takes.write(seat, &heard, Now { position: now, arrived: 0 });
+    }
+
+    /// The legs `a` and `b` talk during these packets.
+    fn talk(takes: &mut Takes, packets: std::ops::Range<u32>) {
+        find_legs(takes, &["a", "b"]);
+        for n in packets {
+            let now = i64::from(n) * 160;
+            takes.advance(now, false);
+            (0..2).for_each(|seat| send(takes, seat, n, now));
         }
     }
 
-    /// The seconds in the order in which they would be in the file; 0 is silence.
-    fn written(orders: &Receiver<Order>) -> (Vec<i16>, Option<u64>) {
-        let (mut seconds, mut lost_ms) = (Vec::new(), None);
-        for order in orders.try_iter() {
-            match order {
-                Order::Begin(..) => assert!(seconds.is_empty(), "it begins once"),
-                Order::Samples(_, samples) => {
-                    assert!(samples.chunks(2).all(|block| block[1] == -block[0]), "in step");
-                    seconds.push(samples[0]);
-                }
-                Order::Silence(_, blocks) => {
-                    seconds.extend(std::iter::repeat_n(0, (blocks / 8_000) as usize));
-                }
-                Order::Finish(_, lost) => lost_ms = Some(lost),
+    /// The file, as the recorder would write it.
+    #[derive(Default)]
+    struct File {
+        samples: Vec<i16>,
+        settled: usize,
+        lost_ms: Option<u64>,
+    }
+
+    impl File {
+        fn read(&mut self, orders: &Receiver<Order>) -> &mut Self {
+            for order in orders.try_iter() {
+                let (samples, settled) = match order {
+                    Order::Begin(..) => {
+                        assert!(self.samples.is_empty(), "it begins once");
+                        continue;
+                    }
+                    Order::Samples(_, samples, settled) => (samples, settled),
+                    Order::Silence(_, blocks) => {
+                        (vec![0; 2 * blocks as usize], 2 * blocks as usize)
+                    }
+                    Order::Finish(_, lost) => {
+                        self.lost_ms = Some(lost);
+                        continue;
+                    }
+                };
+                self.samples.truncate(self.settled);
+                self.samples.extend(samples);
+                self.settled += settled;
             }
+            self
         }
-        (seconds, lost_ms)
+
+        /// The code at the start of each second; 0 is silence.
+        fn seconds(&self) -> Vec<u8> {
+            assert!(self.samples.chunks(2).all(|block| block[1] == -block[0]), "in step");
+            let code = |sample| if sample == 0 { 0 } else { g711::encoded(sample, Codec::Pcma) };
+            self.samples.iter().step_by(16_000).map(|sample| code(*sample)).collect()
+        }
     }
 
     #[test]
     fn a_disk_that_keeps_up_loses_nothing() {
         let (mut takes, orders) = takes(1_000);
         begin(&mut takes, 1, ["a", "b"]);
-        for slot in 0..2_000 {
-            takes.advance(slot * 80, said);
-        }
-        takes.catch_up(RecordingId(1), 20 * 8_000, said);
-        takes.end(RecordingId(1));
-        assert_eq!(written(&orders), ((1..=20).collect(), Some(0)));
+        talk(&mut takes, 0..1_000);
+        takes.end(RecordingId(1), 20 * 8_000);
+        let mut file = File::default();
+        assert_eq!((file.read(&orders).seconds(), file.lost_ms), ((1..=20).collect(), Some(0)));
         assert!(takes.is_empty());
     }
 
-    /// What a crash can lose, as docs/reference/recordings.md states it.
+    /// What a crash can lose, as docs/operations/recordings.md states it.
     #[test]
     fn the_recorder_is_at_most_1_1_s_behind() {
         let (mut takes, orders) = takes(1_000);
         begin(&mut takes, 1, ["a", "b"]);
-        let mut handed_on = 0;
-        for position in (0..40_000).step_by(80) {
-            takes.advance(position, said);
-            handed_on += 8_000 * written(&orders).0.len() as u64;
-            assert!(position - handed_on <= 8_800, "{handed_on} at {position}");
+        let mut file = File::default();
+        for n in 0..250 {
+            talk(&mut takes, n..n + 1);
+            let audible = file.read(&orders).samples.iter().filter(|sample| **sample != 0).count();
+            assert!((n as usize + 1) * 160 - audible / 2 <= 8_800, "{audible} after packet {n}");
         }
     }
 
@@ -344,55 +390,66 @@ mod tests {
     fn a_disk_that_stands_still_for_long_loses_the_oldest_and_the_rest_stays_in_step() {
         let (mut takes, orders) = takes(3);
         begin(&mut takes, 1, ["a", "b"]);
-        takes.advance(BEHIND + 40 * 8_000, said);
-        let (mut seconds, _) = written(&orders);
-        takes.end(RecordingId(1));
+        talk(&mut takes, 0..2_000);
+        takes.end(RecordingId(1), 40 * 8_000);
+        let mut file = File::default();
         while !takes.is_empty() {
-            let (more, lost_ms) = written(&orders);
-            seconds.extend(more);
-            assert_eq!(lost_ms, None);
-            takes.advance(0, said);
-            if takes.is_empty() {
-                break;
-            }
+            assert_eq!(file.read(&orders).lost_ms, None);
+            takes.advance(0, false);
         }
-        let (more, lost_ms) = written(&orders);
-        seconds.extend(more);
-        // Begin and two seconds found room; thirty waited; eight were lost.
-        let expected: Vec<i16> = (1..=2).chain([0; 8]).chain(11..=40).collect();
-        assert_eq!((seconds, lost_ms), (expected, Some(8_000)));
+        // The first two chunks found room, the last thirty waited, and nine were lost.
+        let expected: Vec<u8> = [1].into_iter().chain([0; 9]).chain(11..=40).collect();
+        assert_eq!((file.read(&orders).seconds(), file.lost_ms), (expected, Some(9_000)));
     }
 
     #[test]
     fn a_recording_ends_with_its_last_leg() {
         let (mut takes, orders) = takes(100);
         begin(&mut takes, 1, ["a", "b"]);
-        takes.end_deserted(|_| false);
+        find_legs(&mut takes, &[]);
         assert!(!takes.are_over(), "nobody was there yet");
-        takes.end_deserted(|leg| leg.as_str() == "a");
-        takes.end_deserted(|leg| leg.as_str() == "b");
-        assert!(!takes.are_over());
-        takes.end_deserted(|_| false);
-        assert!(takes.are_over());
-        assert_eq!(written(&orders).1, Some(0));
+        find_legs(&mut takes, &["a"]);
+        find_legs(&mut takes, &["x", "b"]);
+        assert!(!takes.are_over() && !takes.records(0) && takes.records(1));
+        find_legs(&mut takes, &[]);
+        assert!(takes.are_over() && !takes.records(1));
+        assert_eq!(File::default().read(&orders).lost_ms, Some(0));
     }
 
     #[test]
-    fn who_leaves_hurries_only_his_own_recordings() {
-        let (mut takes, _orders) = takes(100);
+    fn a_leg_that_leaves_keeps_its_audio_and_late_packets_of_others_still_count() {
+        let (mut takes, orders) = takes(100);
         begin(&mut takes, 1, ["a", "b"]);
-        begin(&mut takes, 2, ["c", "d"]);
-        takes.catch_up_with(&LegId::new("b"), 8_000, said);
-        let next: Vec<u64> = takes.takes.iter().map(|take| take.next).collect();
-        assert_eq!(next, [8_000, 0]);
+        talk(&mut takes, 0..60);
+        (60..100).for_each(|n| send(&mut takes, 1, n, i64::from(n) * 160));
+        begin(&mut takes, 1, ["a", "c"]);
+        find_legs(&mut takes, &["a"]);
+        takes.advance(16_000, false);
+        (60..100).for_each(|n| send(&mut takes, 0, n, 16_000));
+        takes.end(RecordingId(1), 16_000);
+        assert_eq!(File::default().read(&orders).seconds(), [1, 2]);
+    }
+
+    #[test]
+    fn packets_that_waited_out_a_stall_of_the_shard_are_recorded() {
+        let (mut takes, orders) = takes(100);
+        begin(&mut takes, 1, ["a", "b"]);
+        talk(&mut takes, 0..50);
+        for n in 50..250 {
+            if n % 50 == 0 {
+                takes.advance(40_000, n == 50);
+            }
+            (0..2).for_each(|seat| send(&mut takes, seat, n, 40_000));
+        }
+        takes.advance(40_000 + CATCH_UP, false);
+        assert_eq!(File::default().read(&orders).seconds(), [1, 2, 3, 4, 5]);
     }
 
     #[test]
     fn what_found_no_room_is_handed_on_at_the_end() {
         let (mut takes, orders) = takes(1);
         begin(&mut takes, 1, ["a", "b"]);
-        takes.advance(BEHIND + 5 * 8_000, said);
-        takes.end_all();
+        takes.end_all(5 * 8_000);
         let reader = std::thread::spawn(move || {
             let mut got = 0;
             while !matches!(orders.recv().expect("the end comes"), Order::Finish(_, 0)) {
@@ -402,6 +459,10 @@ mod tests {
         });
         takes.drain();
         assert!(takes.is_empty());
-        assert_eq!(reader.join().expect("it got all"), 1 + 5, "the beginning and the seconds");
+        assert_eq!(
+            reader.join().expect("it got all"),
+            1 + 5 + 1,
+            "the beginning, the seconds and the rest"
+        );
     }
 }

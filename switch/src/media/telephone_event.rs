@@ -18,6 +18,9 @@ const STALE_SAMPLES: i32 = 16_000;
 /// second press comes after a pause of at least 40 ms (ITU-T Q.24), that is 320 samples.
 const SEGMENT_SLACK_SAMPLES: u32 = 160;
 
+/// Samples after an event's end before another press can start: those 40 ms.
+const MIN_PAUSE_SAMPLES: u32 = 320;
+
 /// What was last reported.
 #[derive(Debug, Clone, Default)]
 pub(super) struct TelephoneEvents {
@@ -27,6 +30,8 @@ pub(super) struct TelephoneEvents {
 #[derive(Debug, Clone, Copy)]
 struct Last {
     code: u8,
+    /// The timestamp of the first packet of this event, or of this segment of it.
+    start: u32,
     timestamp: u32,
     duration: u16,
     ended: bool,
@@ -39,13 +44,14 @@ impl TelephoneEvents {
     /// arrives, whichever it is, is certain and all others are repetitions. A key held beyond
     /// 65,535 samples continues in segments with a new timestamp each (RFC 4733 §2.5.1.3), and some
     /// senders step the timestamp with every packet: what joins on to an event that has not ended,
-    /// without a marker, is that event still.
+    /// without a marker, is that event still. So is an end packet that a relay has given a new
+    /// timestamp, if it is too early for another press.
     pub(super) fn packet(&mut self, marker: bool, timestamp: u32, payload: &[u8]) -> Option<char> {
         let &[code, flags, high, low] = payload.first_chunk::<4>()?;
         let key = *KEYS.get(usize::from(code))?;
         let ended = flags & 0x80 != 0;
         let duration = u16::from_be_bytes([high, low]);
-        let this = Last { code, timestamp, duration, ended };
+        let this = Last { code, start: timestamp, timestamp, duration, ended };
 
         let Some(last) = &mut self.last else {
             self.last = Some(this);
@@ -66,8 +72,22 @@ impl TelephoneEvents {
             && !last.ended
             && signed > 0
             && ahead <= u32::from(last.duration) + SEGMENT_SLACK_SAMPLES;
-        *last = this;
-        if joins_on { None } else { Some(key) }
+        let pause = if marker { 0 } else { MIN_PAUSE_SAMPLES };
+        let repeats_end = code == last.code
+            && ended
+            && ahead < u32::from(last.duration.max(duration)) + pause
+            && (last.ended || !marker && duration >= last.duration);
+        let is_same_segment = repeats_end || joins_on && duration > last.duration;
+        *last = if is_same_segment { Last { start: last.start, ..this } } else { this };
+        if joins_on || repeats_end { None } else { Some(key) }
+    }
+
+    /// The timestamp that a packet of the last event should have had. Others keep theirs.
+    pub(super) fn start_of(&self, timestamp: u32) -> u32 {
+        let is_within = |last: &Last| {
+            timestamp.wrapping_sub(last.start) <= last.timestamp.wrapping_sub(last.start)
+        };
+        self.last.filter(is_within).map_or(timestamp, |last| last.start)
     }
 
     /// Forgets: the peer is another source now.
@@ -109,6 +129,25 @@ mod tests {
                     (false, 1000, 1, true, 480),
                 ],
                 "1",
+            ),
+            (
+                "a relay gives each end packet a new timestamp",
+                &[
+                    (true, 1000, 1, false, 160),
+                    (false, 1000, 1, true, 800),
+                    (false, 1160, 1, true, 800),
+                    (false, 1320, 1, true, 800),
+                    (true, 2120, 1, false, 160),
+                    (false, 2920, 1, true, 800),
+                    (false, 3880, 1, true, 800),
+                    (true, 4040, 1, true, 800),
+                ],
+                "11",
+            ),
+            (
+                "only the ends of two presses of one key arrive",
+                &[(false, 1000, 7, true, 400), (false, 1720, 7, true, 400)],
+                "77",
             ),
             ("only an end arrives", &[(false, 1000, 5, true, 800)], "5"),
             (

@@ -1,10 +1,9 @@
 //! Who hears whom on a shard: told by names, kept by seats. Pure.
 //!
 //! A leg that hears one other leg is *passed* its packets as they come, undecoded. A leg that hears
-//! several, or one under an announcement, hears them *mixed* at its own frames; whoever is mixed, or
-//! recorded, has its sound laid out on a track.
+//! several, or one under an announcement, hears them *mixed* at its own frames.
 
-use std::collections::{HashMap, HashSet};
+use std::collections::HashMap;
 
 use yunling_switch_contract::LegId;
 
@@ -15,7 +14,6 @@ pub(super) struct Ties {
     hears: HashMap<LegId, Vec<LegId>>,
     /// The same the other way round.
     heard_by: HashMap<LegId, Vec<LegId>>,
-    recorded: HashSet<LegId>,
     seats: HashMap<LegId, u32>,
     places: Vec<Place>,
     /// How many are passed packets.
@@ -34,7 +32,6 @@ struct Place {
     mixed_for: Vec<u32>,
     /// How often it is in the others' `mixed_for`.
     mixed: usize,
-    is_recorded: bool,
 }
 
 impl Ties {
@@ -43,15 +40,12 @@ impl Ties {
         if let Some(before) = self.seats.insert(leg.clone(), seat) {
             self.untie(before);
             // Who still sits there has no name that anybody could mean.
-            let place = &mut self.places[before as usize];
-            place.leg = None;
-            place.is_recorded = false;
+            self.places[before as usize].leg = None;
         }
         let at = seat as usize;
         if at >= self.places.len() {
             self.places.resize_with(at + 1, Place::default);
         }
-        self.places[at].is_recorded = self.recorded.contains(&leg);
         self.places[at].leg = Some(leg.clone());
         self.tie(seat);
         self.tie_listeners(&leg);
@@ -98,16 +92,6 @@ impl Ties {
         }
     }
 
-    /// Whose sound recordings need.
-    pub(super) fn record(&mut self, legs: Vec<LegId>) {
-        let before = std::mem::replace(&mut self.recorded, legs.into_iter().collect());
-        for leg in before.symmetric_difference(&self.recorded) {
-            if let Some(seat) = self.seats.get(leg) {
-                self.places[*seat as usize].is_recorded = self.recorded.contains(leg);
-            }
-        }
-    }
-
     /// Where a leg sits.
     pub(super) fn seat_of(&self, leg: &LegId) -> Option<u32> {
         self.seats.get(leg).copied()
@@ -129,9 +113,9 @@ impl Ties {
         (0..).zip(&self.places).filter(|place| hears(&place)).map(|(at, _)| at).collect()
     }
 
-    /// Whether this seat's sound is laid out on a track.
-    pub(super) fn is_tracked(&self, seat: u32) -> bool {
-        self.places.get(seat as usize).is_some_and(|place| place.mixed > 0 || place.is_recorded)
+    /// Whether anybody hears this seat mixed.
+    pub(super) fn is_mixed(&self, seat: u32) -> bool {
+        self.places.get(seat as usize).is_some_and(|place| place.mixed > 0)
     }
 
     /// Whether anybody is passed packets: then they must not wait for a slot.
@@ -227,19 +211,19 @@ mod tests {
         ties
     }
 
-    fn tracked(ties: &Ties) -> Vec<u32> {
-        (0..4).filter(|seat| ties.is_tracked(*seat)).collect()
+    fn mixed(ties: &Ties) -> Vec<u32> {
+        (0..4).filter(|seat| ties.is_mixed(*seat)).collect()
     }
 
     #[test]
     fn two_pass_packets_and_three_are_mixed() {
         let two = ties(&[("a", "b"), ("b", "a")]);
         assert_eq!((two.passed_to(0), two.passed_to(1)), (&[1][..], &[0][..]));
-        assert!(two.passes() && tracked(&two).is_empty());
+        assert!(two.passes() && mixed(&two).is_empty());
         let three = ties(&[("a", "b c"), ("b", "a c"), ("c", "a b")]);
         assert_eq!([0, 1, 2].map(|seat| three.mixed_for(seat).to_vec()), [[1, 2], [0, 2], [0, 1]]);
         assert!(!three.passes());
-        assert_eq!(tracked(&three), [0, 1, 2]);
+        assert_eq!(mixed(&three), [0, 1, 2]);
     }
 
     #[test]
@@ -248,7 +232,7 @@ mod tests {
         assert_eq!(monitored.passed_to(0), [1]);
         assert_eq!(monitored.mixed_for(2), [0, 1]);
         assert!(monitored.passed_to(2).is_empty());
-        assert_eq!(tracked(&monitored), [0, 1]);
+        assert_eq!(mixed(&monitored), [0, 1]);
     }
 
     #[test]
@@ -285,10 +269,9 @@ mod tests {
     }
 
     #[test]
-    fn the_recorded_are_tracked_and_nobody_hears_himself() {
-        let mut ties = ties(&[("a", "a b"), ("b", "a")]);
-        ties.record(ids("a x"));
-        assert_eq!(tracked(&ties), [0]);
+    fn nobody_hears_himself() {
+        let ties = ties(&[("a", "a b"), ("b", "a")]);
+        assert!(mixed(&ties).is_empty());
         assert_eq!(ties.passed_to(1), [0]);
     }
 
@@ -296,7 +279,7 @@ mod tests {
     fn check(ties: &Ties) {
         let length = ties.places.len();
         let (mut passed_to, mut mixed_for) = (vec![Vec::new(); length], vec![Vec::new(); length]);
-        let mut tracked = vec![false; length];
+        let mut mixed = vec![false; length];
         for (leg, others) in &ties.hears {
             let Some(listener) = ties.seat_of(leg) else { continue };
             let seats = others.iter().filter_map(|other| ties.seat_of(other));
@@ -307,13 +290,10 @@ mod tests {
                     passed_to[*only as usize].push(listener);
                 }
                 several => {
-                    several.iter().for_each(|seat| tracked[*seat as usize] = true);
+                    several.iter().for_each(|seat| mixed[*seat as usize] = true);
                     mixed_for[listener as usize] = heard;
                 }
             }
-        }
-        for seat in ties.recorded.iter().filter_map(|leg| ties.seat_of(leg)) {
-            tracked[seat as usize] = true;
         }
         for seat in 0..length as u32 {
             let mut passed = ties.passed_to(seat).to_vec();
@@ -321,7 +301,7 @@ mod tests {
             passed_to[seat as usize].sort_unstable();
             assert_eq!(passed, passed_to[seat as usize], "{seat}");
             assert_eq!(ties.mixed_for(seat), mixed_for[seat as usize], "{seat}");
-            assert_eq!(ties.is_tracked(seat), tracked[seat as usize], "{seat}");
+            assert_eq!(ties.is_mixed(seat), mixed[seat as usize], "{seat}");
         }
         assert_eq!(ties.passes(), passed_to.iter().any(|listeners| !listeners.is_empty()));
     }
@@ -329,7 +309,7 @@ mod tests {
     proptest! {
         #[test]
         fn a_change_leaves_what_working_all_out_anew_would(
-            changes in prop::collection::vec((0..7_u8, 0..4_usize, any::<u8>()), 0..60),
+            changes in prop::collection::vec((0..6_u8, 0..4_usize, any::<u8>()), 0..60),
         ) {
             let names = ["a", "b", "c", "d"].map(id);
             let mut ties = Ties::default();
@@ -349,8 +329,7 @@ mod tests {
                         }
                     }
                     3 | 4 => ties.hear(names[leg].clone(), some),
-                    5 => ties.announce(seat as u32, choice > 127),
-                    _ => ties.record(some),
+                    _ => ties.announce(seat as u32, choice > 127),
                 }
                 check(&ties);
             }

@@ -30,8 +30,6 @@ pub(super) struct WavFile {
     /// As it will be called.
     path: PathBuf,
     unfinished: PathBuf,
-    /// Keeps its memory.
-    octets: Vec<u8>,
 }
 
 impl WavFile {
@@ -55,21 +53,22 @@ impl WavFile {
             let _ = fs::remove_file(&unfinished);
             return Err(error);
         }
-        Ok(Self { file, path: path.to_owned(), unfinished, octets: Vec::new() })
+        Ok(Self { file, path: path.to_owned(), unfinished })
     }
 
     /// One that grows somewhere else.
     #[cfg(test)]
     pub(super) fn for_test(at: &Path, path: &Path) -> Self {
         let file = OpenOptions::new().write(true).open(at).expect("it is there");
-        Self { file, path: path.to_owned(), unfinished: unfinished_name(path), octets: Vec::new() }
+        Self { file, path: path.to_owned(), unfinished: unfinished_name(path) }
     }
 
-    /// Adds samples of both sides, left before right.
-    pub(super) fn append(&mut self, samples: &[i16]) -> io::Result<()> {
-        self.octets.clear();
-        self.octets.extend(samples.iter().flat_map(|sample| sample.to_le_bytes()));
-        self.file.write_all(&self.octets)
+    /// Adds samples of both sides, left before right. Those after the first `settled` are a draft:
+    /// they survive a crash, and the next addition overwrites them.
+    pub(super) fn append(&mut self, samples: &[i16], settled: usize) -> io::Result<()> {
+        let octets: Vec<_> = samples.iter().map(|sample| sample.to_le_bytes()).collect();
+        self.file.write_all(octets.as_flattened())?;
+        self.file.seek_relative(-(size_of_val(&samples[settled..]) as i64))
     }
 
     /// Adds blocks of silence.

@@ -12,7 +12,7 @@ use yunling_switch_contract::{Event, EventKind, EventSink, LegId, Owner, Recordi
 
 use super::wav_file::{WavFile, duration_ms};
 
-/// Orders that may wait, at most 32 MiB: a second's of a thousand recordings. A shard keeps what
+/// Orders that may wait, at most 72 MiB: a second's of a thousand recordings. A shard keeps what
 /// finds no room (`media/takes`).
 const ORDERS: usize = 1_024;
 
@@ -27,8 +27,9 @@ pub(crate) struct RecordingOwner {
 pub(crate) enum Order {
     /// Begin a file.
     Begin(RecordingId, RecordingOwner, PathBuf),
-    /// Add samples of both sides, left before right.
-    Samples(RecordingId, Box<[i16]>),
+    /// Add samples of both sides, left before right. So many of them are final; the rest is a draft,
+    /// which the next order overwrites.
+    Samples(RecordingId, Vec<i16>, usize),
     /// Add so many blocks of silence, in the place of what was lost.
     Silence(RecordingId, u64),
     /// Complete it; so many milliseconds were lost on the way here.
@@ -105,8 +106,8 @@ impl Files {
         while let Ok(order) = orders.recv() {
             match order {
                 Order::Begin(recording, owner, path) => self.begin(recording, owner, &path),
-                Order::Samples(recording, samples) => {
-                    self.grow(recording, |file| file.append(&samples));
+                Order::Samples(recording, samples, settled) => {
+                    self.grow(recording, |file| file.append(&samples, settled));
                 }
                 Order::Silence(recording, blocks) => {
                     self.grow(recording, |file| file.append_silence(blocks));
@@ -201,9 +202,9 @@ mod tests {
         let owner = RecordingOwner { owner: Owner(7), leg: LegId::new("a") };
         let file = WavFile::for_test(std::path::Path::new("/dev/full"), &folder.path().join("a"));
         files.open.insert(id, Open { owner, file });
-        files.grow(id, |file| file.append(&[1; 16_000]));
+        files.grow(id, |file| file.append(&[1; 16_000], 16_000));
         assert_eq!(told.0.lock().len(), 1, "before it is ended");
-        files.grow(id, |file| file.append(&[1; 16_000]));
+        files.grow(id, |file| file.append(&[1; 16_000], 16_000));
         files.finish(id, 0, None);
         match told.0.lock().as_slice() {
             [EventKind::Recorded { failure: Some(why), .. }] => {
@@ -224,7 +225,8 @@ mod tests {
         let (id, other) = (RecordingId(1), RecordingId(2));
         for order in [
             Order::Begin(id, owner, path.clone()),
-            Order::Samples(id, vec![7; 16_000].into()),
+            Order::Samples(id, vec![9; 16_000], 0),
+            Order::Samples(id, vec![7; 32_000], 16_000),
             Order::Silence(id, 8_000),
             Order::Finish(other, 0),
         ] {

@@ -7,10 +7,10 @@ use yunling_fuzz::{Limits, Target};
 use yunling_switch_contract::{Codec, EventKind, KeySource, LegId, Owner};
 
 use super::super::events::LegEvents;
-use super::super::heard::Heard;
+use super::super::heard::{Heard, What};
 use super::super::hearing::Hearing;
 use super::super::meter::Meter;
-use super::super::relay::{DATAGRAM_LEN, Relay};
+use super::super::relay::{DATAGRAM_LEN, Outlet, Relay};
 use super::super::rtp;
 use super::super::sender::Sender;
 use super::super::socket::Datagram;
@@ -41,8 +41,8 @@ fn listener(codec: Codec, telephone_event: Option<u8>) -> Agreed {
     }
 }
 
-/// What is passed on is one sound packet of ours for one of the peer's, in our stream, of an agreed
-/// type, and all tones together are no longer than the time.
+/// What is passed on is in our stream, of an agreed type and length and at a limited rate, and all
+/// tones together are no longer than the time.
 #[test]
 fn whatever_a_peer_sends_reaches_another_well_formed() {
     let target = Target {
@@ -61,7 +61,7 @@ fn whatever_a_peer_sends_reaches_another_well_formed() {
         let (mut relay, mut sender) = (Relay::new(), Sender::new(OUR_SSRC, 65_000, 1));
         let (mut heard, mut meter) = (Heard::default(), Meter::new(0, now));
         let mut buffer = [0; DATAGRAM_LEN];
-        let (mut passed, mut keys, mut tones) = (0_usize, 0_usize, 0_usize);
+        let (mut passed, mut keys, mut audio_in, mut audio_out) = (0_usize, 0_usize, 0, 0);
         let mut at = now;
         let speaker = hostile::agreed();
         let events = LegEvents {
@@ -75,37 +75,31 @@ fn whatever_a_peer_sends_reaches_another_well_formed() {
             heard.begin(true);
             let datagram = Datagram { bytes, from: speaker.remote, arrived: 0 };
             hearing.take(datagram, &speaker, &events, &mut heard, &mut meter);
-            let mut of_this = 0;
-            for said in heard.packets() {
-                if !relay.has_room(at) {
-                    continue;
-                }
-                let came = said.1.len();
-                let Some(ready) = relay.datagram(said, &agreed, &mut sender, &mut buffer, at)
-                else {
-                    continue;
-                };
-                of_this += 1;
-                let packet = rtp::parse(&buffer[..ready.length]).expect("it is RTP");
+            let send = &mut |datagram: &[u8]| {
+                passed += 1;
+                let packet = rtp::parse(datagram).expect("it is RTP");
                 assert_eq!(packet.ssrc, OUR_SSRC);
-                assert_eq!(packet.payload.len() + rtp::HEADER_LEN, ready.length);
                 if Some(packet.payload_type) == telephone_event {
                     assert!(packet.payload.len() == 4 && packet.payload[0] < 16);
                     keys += 1;
                 } else {
                     assert_eq!(packet.payload_type, codec.payload_type());
-                    assert_eq!(packet.payload.len(), usize::from(ready.samples));
-                    assert!(!packet.payload.is_empty());
-                    if came == packet.payload.len() {
-                        assert!(ready.length <= bytes.len(), "more than came");
-                    } else {
-                        tones += packet.payload.len();
-                    }
+                    assert_eq!(packet.payload.len(), 160);
+                    let is_sound = |code: &&u8| **code != codec.silence();
+                    audio_out += packet.payload.iter().filter(is_sound).count();
+                }
+                true
+            };
+            let (agreed, sender, buffer) = (&agreed, &mut sender, &mut buffer);
+            let mut outlet = Outlet { agreed, sender, buffer, send };
+            for (said, payload) in heard.packets() {
+                if relay.has_room(at) {
+                    audio_in += if said.what == What::Event { 0 } else { payload.len() };
+                    relay.pass_on((said, payload), &mut outlet, at);
                 }
             }
-            assert!(of_this <= 1, "{of_this} packets for one");
-            passed += of_this;
         }
+        let tones = audio_out.saturating_sub(audio_in);
         let time_ms = at.duration_since(now).as_millis() as usize;
         assert!(passed <= 100 + time_ms / 4 + 1, "{passed} packets in {time_ms} ms");
         assert!(tones <= (time_ms + 100 + 60) * 8, "{tones} samples of tones in {time_ms} ms");
@@ -145,6 +139,51 @@ fn a_key_is_a_tone_for_who_agreed_to_no_keys() {
         loud += usize::from(got.payload.iter().filter(|code| **code != silence).count() > 100);
     }
     assert!(matches!(rig.kind(), EventKind::Key { key: '5', .. }));
+}
+
+#[test]
+fn a_listener_gets_its_own_packet_length_and_the_end_of_a_talk_spurt() {
+    let rig = Rig::new(2);
+    let (_a, mut peer_a) = rig.connected("a");
+    let b = rig.open("b");
+    let peer_b = Peer::new(b.local());
+    b.hear(vec![LegId::new("a")]);
+    b.connect(Agreed { ptime_ms: 30, ..peer_b.agreed() });
+    peer_a.receive();
+    peer_b.receive();
+    peer_a.send(8, &[1; 160]);
+    peer_a.send(8, &[2; 160]);
+    let (start, mut heard) = (Instant::now(), Vec::new());
+    while heard.len() < 320 {
+        assert!(start.elapsed() < PATIENCE, "{} samples were passed on", heard.len());
+        let got = peer_b.receive();
+        assert_eq!(got.payload.len(), 240);
+        heard.extend(got.payload.into_iter().filter(|code| *code != Codec::Pcma.silence()));
+    }
+    assert_eq!(heard, [[1; 160], [2; 160]].concat());
+}
+
+/// The answer had no telephone-event, and a relay has renumbered the end packets.
+#[test]
+fn a_key_with_our_payload_type_and_restamped_ends_counts_once_on_both_legs() {
+    let rig = Rig::new(2);
+    let [a, b] = ["a", "b"].map(|name| rig.open(name));
+    let [mut peer_a, peer_b] = [&a, &b].map(|leg| Peer::new(leg.local()));
+    b.hear(vec![LegId::new("a")]);
+    b.connect(Agreed { telephone_event: Some(LISTENERS_EVENT), ..peer_b.agreed() });
+    a.connect(Agreed { telephone_event_too: Some(101), ..peer_a.agreed() });
+    peer_a.receive();
+    peer_a.event(101, 5, 160, false);
+    for _ in 0..3 {
+        peer_a.event(101, 5, 800, true);
+        peer_a.lose();
+    }
+    let events = std::iter::repeat_with(|| peer_b.receive().header).take(1_000);
+    let events = events.filter(|header| header.payload_type == LISTENERS_EVENT).take(4);
+    let timestamps: Vec<_> = events.map(|header| header.timestamp).collect();
+    assert_eq!(timestamps, [timestamps[0]; 4]);
+    assert!(matches!(rig.kind(), EventKind::Key { key: '5', .. }));
+    assert!(rig.is_quiet(), "once");
 }
 
 #[test]

@@ -1,0 +1,203 @@
+//! A leg's received audio, still encoded, in the order in which it was sent. Pure.
+//!
+//! The order comes from sequence numbers, so it survives timestamp jumps. Packets are cut into blocks
+//! of a fixed capacity, so none needs an allocation.
+
+use std::collections::VecDeque;
+
+use yunling_switch_contract::Codec;
+
+use super::g711;
+use super::heard::{Said, What};
+
+/// The most samples in a block.
+const BLOCK: usize = 160;
+/// How many blocks are searched for a reordered packet's place.
+const SEARCHED: usize = 200;
+/// A packet goes directly behind its predecessor if their timestamps are this close (1.5 s).
+const NEAR: i32 = 12_000;
+/// A timestamp further back than this (8 s) is a restarted clock, not a reordered packet.
+const STALE: i32 = 64_000;
+
+#[derive(Debug)]
+pub(super) struct PacketQueue {
+    blocks: VecDeque<Block>,
+    capacity: usize,
+    /// The block that was removed last.
+    popped: Option<Stamp>,
+}
+
+/// Up to 20 ms of one packet.
+#[derive(Debug)]
+pub(super) struct Block {
+    pub(super) stamp: Stamp,
+    /// The time that its packet was queued with, plus its offset in the packet.
+    pub(super) at: i64,
+    codec: Codec,
+    codes: [u8; BLOCK],
+}
+
+/// A block's place in its stream.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Stamp {
+    ssrc: u32,
+    sequence: u16,
+    timestamp: u32,
+    length: u16,
+    packet_length: u16,
+    /// Comfort noise or a telephone-event followed, so a gap after it is not loss.
+    pub(super) ends_spurt: bool,
+}
+
+/// What lies between two blocks. Lengths are in samples.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Gap {
+    None,
+    /// Packets are missing.
+    Loss(i64),
+    /// The peer sent no audio, or its timestamps jumped forward.
+    Pause(i64),
+    /// Another source, or timestamps that jumped back.
+    Unknown,
+}
+
+impl Stamp {
+    pub(super) fn of(said: &Said, length: usize) -> Self {
+        let length = u16::try_from(length).unwrap_or(u16::MAX);
+        let Said { ssrc, sequence, timestamp, .. } = *said;
+        Self { ssrc, sequence, timestamp, length, packet_length: length, ends_spurt: false }
+    }
+
+    pub(super) fn length(&self) -> i64 {
+        self.length.into()
+    }
+
+    /// Whether this is a reordered or duplicated packet, given the newest one.
+    pub(super) fn is_behind(&self, newest: &Self) -> bool {
+        let (packets, samples) = self.since(newest);
+        self.ssrc == newest.ssrc
+            && usize::from(packets.unsigned_abs()) <= SEARCHED
+            && packets <= 0
+            && (-STALE..=0).contains(&samples)
+    }
+
+    /// Sequence numbers and samples since another block of the same source.
+    pub(super) fn since(&self, other: &Self) -> (i16, i32) {
+        (
+            self.sequence.wrapping_sub(other.sequence).cast_signed(),
+            self.timestamp.wrapping_sub(other.timestamp).cast_signed(),
+        )
+    }
+
+    pub(super) fn gap_to(&self, next: &Self) -> Gap {
+        let (packets, samples) = next.since(self);
+        let gap = i64::from(samples) - self.length();
+        let missing = i64::from(packets) - 1;
+        if self.ssrc != next.ssrc || gap < 0 {
+            Gap::Unknown
+        } else if gap == 0 {
+            Gap::None
+        } else if !self.ends_spurt
+            && gap <= missing * i64::from(self.packet_length.max(next.packet_length))
+        {
+            Gap::Loss(gap)
+        } else {
+            Gap::Pause(gap)
+        }
+    }
+}
+
+impl Block {
+    pub(super) fn samples(&self) -> impl ExactSizeIterator<Item = i16> {
+        let linear = g711::linear(self.codec);
+        self.codes[..usize::from(self.stamp.length)].iter().map(|code| linear[usize::from(*code)])
+    }
+}
+
+impl PacketQueue {
+    /// A queue of at most `capacity` blocks. What arrives while it is full is dropped.
+    pub(super) fn new(capacity: usize) -> Self {
+        Self { blocks: VecDeque::new(), capacity, popped: None }
+    }
+
+    /// Queues a packet, unless it is a duplicate or its successor has been removed.
+    pub(super) fn push(&mut self, said: &Said, payload: &[u8], at: i64) {
+        let packet = Stamp::of(said, payload.len());
+        let What::Audio(codec) = said.what else {
+            let newest = self.blocks.back_mut().map(|block| &mut block.stamp);
+            if let Some(newest) = newest.or(self.popped.as_mut()) {
+                newest.ends_spurt |= packet.since(newest).0 > 0;
+            }
+            return;
+        };
+        let Some(index) = self.index_for(&packet) else { return };
+        let room = self.capacity - self.blocks.len();
+        for (number, part) in payload.chunks(BLOCK).take(room).enumerate() {
+            let offset = (number * BLOCK) as u32;
+            let timestamp = packet.timestamp.wrapping_add(offset);
+            let stamp = Stamp { timestamp, length: part.len() as u16, ..packet };
+            let mut codes = [0; BLOCK];
+            codes[..part.len()].copy_from_slice(part);
+            let block = Block { stamp, at: at + i64::from(offset), codec, codes };
+            self.blocks.insert(index + number, block);
+        }
+    }
+
+    fn index_for(&self, packet: &Stamp) -> Option<usize> {
+        let end = self.blocks.len();
+        let queued = self.blocks.iter().enumerate().map(|(at, block)| (at + 1, &block.stamp));
+        let known = queued.rev().chain(self.popped.iter().map(|stamp| (0, stamp))).take(SEARCHED);
+        let mut index = end;
+        for (after, other) in known.filter(|(_, other)| other.ssrc == packet.ssrc) {
+            match packet.since(other) {
+                (1.., 0..=NEAR) => return Some(after),
+                (1.., _) => break,
+                (0, _) => return (!packet.is_behind(other)).then_some(end),
+                _ if packet.is_behind(other) => index = after.checked_sub(1)?,
+                _ => {}
+            }
+        }
+        Some(index)
+    }
+
+    pub(super) fn blocks(&self) -> &VecDeque<Block> {
+        &self.blocks
+    }
+
+    pub(super) fn popped(&self) -> Option<&Stamp> {
+        self.popped.as_ref()
+    }
+
+    pub(super) fn pop(&mut self) {
+        self.popped = self.blocks.pop_front().map(|block| block.stamp).or(self.popped);
+    }
+
+    /// The blocks from `index` up to the next pause or jump, each with its distance from the first.
+    pub(super) fn run(&self, index: usize) -> impl Iterator<Item = (i64, &Block)> {
+        self.blocks.range(index..).scan((0, None::<Stamp>), |(distance, previous), block| {
+            if let Some(previous) = previous.replace(block.stamp) {
+                *distance += match previous.gap_to(&block.stamp) {
+                    Gap::None => previous.length(),
+                    Gap::Loss(gap) => previous.length() + gap,
+                    Gap::Pause(_) | Gap::Unknown => return None,
+                };
+            }
+            Some((*distance, block))
+        })
+    }
+
+    /// Decodes the unbroken audio from `index` on, as far as it fits.
+    pub(super) fn peek<'a>(&self, index: usize, buffer: &'a mut [i16]) -> &'a [i16] {
+        let mut filled = 0;
+        for (distance, block) in self.run(index) {
+            if distance != filled as i64 {
+                break;
+            }
+            for (place, sample) in buffer[filled..].iter_mut().zip(block.samples()) {
+                *place = sample;
+                filled += 1;
+            }
+        }
+        &buffer[..filled]
+    }
+}

@@ -1,0 +1,160 @@
+//! Cuts relayed G.711 into the packet length that the listener negotiated, without decoding it. Pure.
+//!
+//! Frames lie on a grid of timestamps and are numbered by their place in it, so loss and reordering
+//! reach the listener as they are. A frame leaves as soon as it is complete.
+
+use yunling_switch_contract::Codec;
+
+use super::heard::{Said, What};
+use super::packet_queue::{Gap, Stamp};
+
+/// The longest frame, 60 ms.
+const MAX_FRAME: usize = 480;
+/// An incomplete frame waits until the stream is 80 ms past it, and then leaves padded with silence.
+const WAIT: i64 = 640;
+/// Incomplete frames that are kept at most.
+const MAX_OPEN: usize = 8;
+
+/// Takes each frame, as a packet of a stream with an SSRC and sequence numbers of its own.
+pub(super) type Emit<'a> = &'a mut dyn FnMut(&Said, &[u8]);
+
+#[derive(Debug, Default)]
+pub(super) struct Packetizer {
+    grid: Option<Grid>,
+    /// Incomplete frames, oldest first.
+    open: Vec<Frame>,
+    /// The sequence number of the grid's first frame.
+    sequence: u16,
+}
+
+/// One talk spurt.
+#[derive(Debug)]
+struct Grid {
+    ssrc: u32,
+    codec: Codec,
+    frame: usize,
+    /// The first packet's timestamp and marker.
+    origin: (u32, bool),
+    /// The newest packet, and its distance from the origin.
+    newest: (Stamp, i64),
+    /// Bit n is set if the nth packet before the newest has arrived.
+    seen: u64,
+    /// Frames before this one are closed.
+    first_open: i64,
+    /// One more than the highest frame that has left.
+    frames: i64,
+}
+
+#[derive(Debug)]
+struct Frame {
+    index: i64,
+    filled: usize,
+    codes: [u8; MAX_FRAME],
+}
+
+impl Packetizer {
+    /// Whether a talk spurt is being cut. Its packets must all come here, whatever their length.
+    pub(super) fn is_active(&self) -> bool {
+        self.grid.is_some()
+    }
+
+    /// Takes an audio packet, and emits the frames of `frame` samples that it completes.
+    pub(super) fn push(&mut self, said: &Said, mut payload: &[u8], frame: usize, emit: Emit<'_>) {
+        let What::Audio(codec) = said.what else { return };
+        let stamp = Stamp::of(said, payload.len());
+        let continues = |grid: &Grid| {
+            let newest = &grid.newest.0;
+            (grid.ssrc, grid.codec, grid.frame) == (said.ssrc, codec, frame)
+                && (stamp.is_behind(newest)
+                    || matches!(newest.gap_to(&stamp), Gap::None | Gap::Loss(_)))
+        };
+        if !self.grid.as_ref().is_some_and(continues) {
+            self.flush(emit);
+        }
+        let grid = self.grid.get_or_insert(Grid {
+            ssrc: said.ssrc,
+            codec,
+            frame,
+            origin: (said.timestamp, said.marker),
+            newest: (stamp, 0),
+            seen: 0,
+            first_open: 0,
+            frames: 0,
+        });
+        let Some(mut position) = grid.place(stamp) else { return };
+        let length = frame as i64;
+        while let Some(oldest) = self.open.first()
+            && ((oldest.index + 1) * length + WAIT <= position || self.open.len() >= MAX_OPEN)
+        {
+            grid.first_open = oldest.index + 1;
+            grid.emit(self.sequence, oldest.index, &oldest.codes, emit);
+            self.open.remove(0);
+        }
+        while !payload.is_empty() {
+            let (index, offset) =
+                (position.div_euclid(length), position.rem_euclid(length) as usize);
+            let part;
+            (part, payload) = payload.split_at(payload.len().min(frame - offset));
+            position += part.len() as i64;
+            if index < grid.first_open {
+                continue;
+            }
+            let at =
+                self.open.binary_search_by_key(&index, |open| open.index).unwrap_or_else(|at| {
+                    self.open.insert(at, Frame { index, filled: 0, codes: [codec.silence(); _] });
+                    at
+                });
+            let open = &mut self.open[at];
+            open.codes[offset..][..part.len()].copy_from_slice(part);
+            open.filled += part.len();
+            if open.filled >= frame {
+                grid.emit(self.sequence, index, &open.codes, emit);
+                self.open.remove(at);
+            }
+        }
+    }
+
+    /// A packet without audio has arrived, so the next gap is not loss.
+    pub(super) fn pause(&mut self) {
+        if let Some(grid) = &mut self.grid {
+            grid.newest.0.ends_spurt = true;
+        }
+    }
+
+    /// Ends the talk spurt, and emits its incomplete frames padded with silence.
+    pub(super) fn flush(&mut self, emit: Emit<'_>) {
+        let Some(mut grid) = self.grid.take() else { return };
+        for open in self.open.drain(..) {
+            grid.emit(self.sequence, open.index, &open.codes, emit);
+        }
+        self.sequence = self.sequence.wrapping_add(grid.frames as u16);
+    }
+}
+
+impl Grid {
+    /// A packet's distance from the origin; none for a duplicate.
+    fn place(&mut self, stamp: Stamp) -> Option<i64> {
+        let (packets, samples) = stamp.since(&self.newest.0);
+        let position = self.newest.1 + i64::from(samples);
+        let packets = u32::from(packets.unsigned_abs());
+        if stamp.is_behind(&self.newest.0) {
+            let bit = 1_u64.checked_shl(packets).filter(|bit| self.seen & bit == 0)?;
+            self.seen |= bit;
+        } else {
+            self.seen = self.seen.unbounded_shl(packets) | 1;
+            self.newest = (stamp, position);
+        }
+        Some(position)
+    }
+
+    fn emit(&mut self, first_sequence: u16, index: i64, codes: &[u8], emit: Emit<'_>) {
+        self.frames = self.frames.max(index + 1);
+        let (origin, marker) = self.origin;
+        // Both numbers wrap.
+        let sequence = first_sequence.wrapping_add(index as u16);
+        let timestamp = origin.wrapping_add((index * self.frame as i64) as u32);
+        let mut said = Said::audio(self.codec, !self.ssrc, sequence, timestamp);
+        said.marker = marker && index == 0;
+        emit(&said, &codes[..self.frame]);
+    }
+}
