@@ -24,7 +24,8 @@ pub(crate) struct Agreement {
     /// The payload type of telephone-event, as the peer numbers it.
     pub telephone_event: Option<u8>,
     /// Ours, where the peer answered with another: RFC 3264 §5.1 has it send with our number, and
-    /// the gateways that insist on one of their own also send with that.
+    /// the gateways that insist on one of their own also send with that. Also ours where the peer
+    /// lists none, because some send events all the same.
     pub telephone_event_too: Option<u8>,
     /// Audio in each packet that we send, milliseconds: 10 to 60, in tens.
     pub ptime_ms: u8,
@@ -62,11 +63,13 @@ pub(crate) fn take_answer(answer: &str, session: &Session) -> Result<Agreement, 
     let media = usable_audio(&description, session).next().ok_or(Unusable::NoAudio)?;
     let format = common_codec(media, session.codecs()).ok_or(Unusable::NoCommonCodec)?;
     let agreement = agree(media, format, session)?;
-    // Ours is free for the peer's events unless the peer gave the number to something else.
-    let ours = session.telephone_event;
-    let differs = agreement.telephone_event.is_some_and(|theirs| theirs != ours)
-        && media.mapping(&ours.to_string()).is_none();
-    Ok(Agreement { telephone_event_too: differs.then_some(ours), ..agreement })
+    let too = free_event_type(media, session);
+    Ok(Agreement { telephone_event_too: too, ..agreement })
+}
+
+/// The payload type of telephone-event in our offers, unless the peer maps it itself.
+fn free_event_type(media: &Media<'_>, session: &Session) -> Option<u8> {
+    Some(session.telephone_event).filter(|ours| media.mapping(&ours.to_string()).is_none())
 }
 
 /// Takes an offer of the peer's: what is agreed on, and our answer.
@@ -87,7 +90,10 @@ pub(crate) fn take_offer(
         .filter_map(|(index, media)| Some((index, common_codec(media, session.codecs())?)))
         .min_by_key(|(index, _)| session.crypto.and(description.media[*index].crypto).is_none())
         .ok_or(Unusable::NoCommonCodec)?;
-    let agreement = agree(&description.media[chosen], format, session)?;
+    let mut agreement = agree(&description.media[chosen], format, session)?;
+    if agreement.telephone_event.is_none() && session.has_offered {
+        agreement.telephone_event_too = free_event_type(&description.media[chosen], session);
+    }
     let lines: Vec<AnswerLine<'_>> = description
         .media
         .iter()
@@ -249,7 +255,7 @@ mod tests {
             dynamic_type: None,
             srtp: None,
             telephone_event: None,
-            telephone_event_too: None,
+            telephone_event_too: Some(101),
             ptime_ms: 20,
             send: true,
             receive: true,
@@ -276,13 +282,16 @@ mod tests {
             (
                 "m=audio 4000 RTP/AVP 8 97 101\r\na=rtpmap:97 telephone-event/8000\r\n\
                  a=rtpmap:101 telephone-event/16000",
-                Ok(Agreement { telephone_event: Some(97), ..plain }),
+                Ok(Agreement { telephone_event: Some(97), telephone_event_too: None, ..plain }),
             ),
             (
                 "m=audio 4000 RTP/AVP 8 101\r\na=rtpmap:101 telephone-event/8000",
-                Ok(Agreement { telephone_event: Some(101), ..plain }),
+                Ok(Agreement { telephone_event: Some(101), telephone_event_too: None, ..plain }),
             ),
-            ("m=audio 4000 RTP/AVP 8 101\r\na=rtpmap:101 telephone-event/16000", Ok(plain)),
+            (
+                "m=audio 4000 RTP/AVP 8 101\r\na=rtpmap:101 telephone-event/16000",
+                Ok(Agreement { telephone_event_too: None, ..plain }),
+            ),
             ("m=audio 4000 RTP/AVP 8\r\na=ptime:40", Ok(Agreement { ptime_ms: 40, ..plain })),
             (
                 "m=audio 4000 RTP/AVP 8\r\na=ptime:40\r\na=maxptime:30",
@@ -342,6 +351,28 @@ mod tests {
         assert!(!take_answer(&held, &session()).unwrap().send);
         let resumed = format!("{held}a=sendrecv\r\n");
         assert!(take_answer(&resumed, &session()).unwrap().send);
+    }
+
+    #[test]
+    fn a_session_wide_packet_time_holds_until_a_section_says_otherwise() {
+        for (session_wide, section, expected) in [
+            ("a=ptime:40", "", 40),
+            ("a=ptime:40", "a=ptime:30", 30),
+            ("a=maxptime:20", "a=ptime:40", 20),
+        ] {
+            let answer = format!("{HEAD}{session_wide}\r\nm=audio 4000 RTP/AVP 8\r\n{section}\r\n");
+            assert_eq!(take_answer(&answer, &session()).unwrap().ptime_ms, expected, "{answer}");
+        }
+    }
+
+    #[test]
+    fn our_offered_event_type_survives_a_reinvite_without_it() {
+        let (mut session, offer) = (session(), format!("{HEAD}m=audio 4000 RTP/AVP 8\r\n"));
+        assert_eq!(take_offer(&offer, &mut session).unwrap().0.telephone_event_too, None);
+        session.offer();
+        let (agreement, answer) = take_offer(&offer, &mut session).unwrap();
+        assert_eq!((agreement.telephone_event, agreement.telephone_event_too), (None, Some(101)));
+        assert!(!answer.contains("telephone-event"), "{answer}");
     }
 
     #[test]

@@ -55,6 +55,7 @@ pub(super) fn parse(text: &str) -> Option<Description<'_>> {
     let mut description = Description::default();
     let mut session_address = None;
     let mut session_direction = Direction::SendReceive;
+    let (mut session_ptime, mut session_maxptime) = (None, None);
     for line in lines {
         if line.contains(['\0', '\r']) {
             return None;
@@ -65,12 +66,17 @@ pub(super) fn parse(text: &str) -> Option<Description<'_>> {
                 let mut media = media_line(value)?;
                 media.address = session_address;
                 media.direction = session_direction;
+                (media.ptime_ms, media.maxptime_ms) = (session_ptime, session_maxptime);
                 description.media.push(media);
             }
             ("c", Some(media)) => media.address = connection(value),
             ("c", None) => session_address = connection(value),
             ("a", Some(media)) => attribute(media, value),
-            ("a", None) => session_direction = direction(value).unwrap_or(session_direction),
+            ("a", None) => match value.split_once(':') {
+                Some(("ptime", ms)) => session_ptime = milliseconds(ms.trim()),
+                Some(("maxptime", ms)) => session_maxptime = milliseconds(ms.trim()),
+                _ => session_direction = direction(value).unwrap_or(session_direction),
+            },
             _ => {}
         }
     }

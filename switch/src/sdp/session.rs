@@ -31,6 +31,7 @@ pub(crate) struct Session {
     pub(super) requires_srtp: bool,
     /// The payload type of telephone-event in our offers.
     pub(super) telephone_event: u8,
+    pub(super) has_offered: bool,
     /// The streams that we refused, before and after the audio. A later offer must repeat them
     /// (RFC 3264 §8).
     refused: [String; 2],
@@ -67,6 +68,7 @@ impl Session {
             crypto: None,
             requires_srtp: false,
             telephone_event: TELEPHONE_EVENT,
+            has_offered: false,
             refused: Default::default(),
         }
     }
@@ -102,6 +104,7 @@ impl Session {
 
     /// An offer of all that we speak.
     pub(crate) fn offer(&mut self) -> String {
+        self.has_offered = true;
         let mut text = String::with_capacity(512);
         let protocol = match self.webrtc {
             Some(_) => webrtc::PROTOCOL,
