@@ -92,7 +92,8 @@ pub enum Command {
         /// The leg.
         leg: LegId,
     },
-    /// Call a phone, with the events of `Dial`. It ends as unreachable without a binding.
+    /// Call a phone, with the events of `Dial`. A SIP phone that does not reply is passed over for
+    /// the agent's next one. The leg ends as unreachable without a reachable binding.
     DialPhone(Box<crate::DialPhone>),
     /// Move a WebPhone leg, ringing or answered, to a new dialog with a page. The old dialog is
     /// ended. Listen sets, plays and recordings stay. If it fails, an answered leg stays up.
@@ -118,6 +119,14 @@ pub enum Command {
         /// A final SIP status.
         code: u16,
     },
+    /// Tell a SIP phone who it now talks to, by UPDATE or re-INVITE with P-Asserted-Identity. On a
+    /// ringing leg it is sent after the answer. No event follows. Trunks and WebPhones ignore it.
+    Identify {
+        /// The leg.
+        leg: LegId,
+        /// The user part; empty for an anonymous party.
+        user: String,
+    },
 }
 
 impl Command {
@@ -139,6 +148,7 @@ impl Command {
             | Self::Reconnect { leg, .. }
             | Self::SendDtmf { leg, .. }
             | Self::TransferResult { leg, .. }
+            | Self::Identify { leg, .. }
             | Self::AwaitKeys { leg, .. }
             | Self::HangUp { leg, .. }
             | Self::Reap { leg, .. } => leg,

@@ -30,7 +30,7 @@ pub enum EventKind {
         /// It carried SDP: media may flow before the answer.
         early_media: bool,
     },
-    /// 2xx, acknowledged, and media agreed on.
+    /// 2xx, acknowledged, and media agreed on. For a WebPhone, ICE and DTLS are connected too.
     Answered {
         /// What a restarted engine needs to end the leg.
         dialog: Box<DialogState>,
@@ -79,7 +79,8 @@ pub enum EventKind {
     /// Early media has stopped arriving.
     EarlyAudioStopped,
     /// No packet came for so long that the peer is taken for gone, neither media nor a report (RTCP).
-    /// Sent once for each silence; never before the answer, nor while the peer has us on hold.
+    /// Sent once for each silence; never before the answer. While a phone has us on hold, it is
+    /// sent only if the phone does not reply to a probe either. A trunk's hold never causes it.
     MediaLost {
         /// For how long.
         silent_ms: u64,
@@ -106,6 +107,11 @@ pub enum EventKind {
         target: String,
         /// The leg that Replaces names. It belongs to the same phone.
         replaces: Option<LegId>,
+    },
+    /// A phone answered 3xx with a Contact, which is not followed. [`EventKind::Ended`] comes next.
+    Forwarded {
+        /// The Contact's user: unescaped, not empty, and at most 128 characters.
+        target: String,
     },
 }
 

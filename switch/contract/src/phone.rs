@@ -41,6 +41,14 @@ pub struct Binding {
     /// The [`PhoneCredential::id`] of its last REGISTER. Empty if schema 32 or older stored it.
     #[serde(default)]
     pub credential: String,
+    /// False from an unanswered INVITE or keep-alive until the address is heard from again. Such a
+    /// binding is not called.
+    #[serde(default = "reachable")]
+    pub is_reachable: bool,
+}
+
+const fn reachable() -> bool {
+    true
 }
 
 /// A call to a registered phone.
@@ -52,7 +60,7 @@ pub struct DialPhone {
     pub owner: Owner,
     /// The phone.
     pub phone: PhoneId,
-    /// The WebPhone's page; absent for the most recently registered SIP phone.
+    /// The WebPhone's page; absent for the reachable SIP phones, newest first.
     pub page: Option<String>,
     /// The From user; empty for an anonymous caller.
     pub from: String,

@@ -48,6 +48,8 @@ pub enum TerminationKind {
     EngineFault,
     /// The caller of an inbound leg gave up before the answer.
     RemoteCancel,
+    /// A WebPhone sent 200, but its ICE and DTLS did not connect. The leg was never `Answered`.
+    MediaFailed,
 }
 
 impl Termination {

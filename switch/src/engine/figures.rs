@@ -60,5 +60,6 @@ const fn outcome(kind: TerminationKind) -> &'static str {
         TerminationKind::NoRoom => "no_room",
         TerminationKind::EngineFault => "engine_fault",
         TerminationKind::RemoteCancel => "remote_cancel",
+        TerminationKind::MediaFailed => "media_failed",
     }
 }
