@@ -99,6 +99,9 @@ impl Inbound {
 pub(super) fn on_request(core: &Arc<Core>, request: Message, back: Target) -> Option<Message> {
     let source = request.source(back);
     let identity = request.uri_of("From").and_then(Identity::parse);
+    if let Some(identity) = &identity {
+        core.registrar.on_message(&identity.phone, source);
+    }
     match (request.cseq_method(), &identity) {
         (Method::Register, Some(identity)) => {
             let request = route(core, request, source, Purpose::Register(identity.phone.clone()))?;

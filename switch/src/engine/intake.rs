@@ -52,6 +52,7 @@ fn take(core: &Arc<Core>, command: Command) {
         Command::TransferResult { leg, code } => {
             hand_over(core, &leg, LegCommand::TransferResult(code))
         }
+        Command::Identify { leg, user } => hand_over(core, &leg, LegCommand::Identify(user)),
         Command::Ring { leg } => hand_over(core, &leg, LegCommand::Ring),
         Command::Answer { leg } => hand_over(core, &leg, LegCommand::Answer),
         Command::Play(play) => {

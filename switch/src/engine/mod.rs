@@ -163,6 +163,12 @@ impl Switch {
         core.registry.on_request(Box::new(move |request, back| {
             inbound::on_request(&weak.upgrade()?, request, back)
         }));
+        let registrar = Arc::downgrade(&core.registrar);
+        core.registry.on_keep_alive_reply(Box::new(move |response, source| {
+            if let Some(registrar) = registrar.upgrade() {
+                registrar.on_keep_alive_reply(response, source);
+            }
+        }));
         let (commands, queue) = mpsc::channel(config.command_queue.max(1));
         intake::run(&core, queue);
         Ok(Self { core, commands })

@@ -44,6 +44,7 @@ pub(super) enum LegCommand {
     Answer,
     SendDtmf(String),
     TransferResult(u16),
+    Identify(String),
     Reconnect { page: String, auto_answer: bool },
 }
 
@@ -119,6 +120,9 @@ impl Drop for Inbox {
 /// Takes a request that belongs to no call, or returns it to be refused.
 pub(super) type OnRequest = Box<dyn Fn(Message, Target) -> Option<Message> + Send + Sync>;
 
+/// Takes a response to a keep-alive, and its source.
+pub(super) type OnKeepAliveReply = Box<dyn Fn(&Message, Target) + Send + Sync>;
+
 enum Route {
     Live(mpsc::Sender<Letter>),
     Gone(Remains),
@@ -136,6 +140,7 @@ pub(crate) struct Registry {
     linger: Duration,
     strays: StraySender,
     on_request: OnceLock<OnRequest>,
+    on_keep_alive_reply: OnceLock<OnKeepAliveReply>,
 }
 
 impl Registry {
@@ -151,12 +156,18 @@ impl Registry {
             linger,
             strays,
             on_request: OnceLock::new(),
+            on_keep_alive_reply: OnceLock::new(),
         }
     }
 
     /// Sets the handler of new requests. Only the first call has an effect.
     pub(super) fn on_request(&self, handler: OnRequest) {
         self.on_request.get_or_init(|| handler);
+    }
+
+    /// Sets the handler of responses to keep-alives. Only the first call has an effect.
+    pub(super) fn on_keep_alive_reply(&self, handler: OnKeepAliveReply) {
+        self.on_keep_alive_reply.get_or_init(|| handler);
     }
 
     /// Takes a leg in; nothing if one of that id lives.
@@ -298,6 +309,9 @@ impl Registry {
             Late::Ignore => return belongs,
             Late::NoSuchCall => match message.start() {
                 Start::Response { .. } if message.call_id().starts_with(KEEP_ALIVE) => {
+                    if let Some(handler) = self.on_keep_alive_reply.get() {
+                        handler(&message, message.source(back));
+                    }
                     return belongs;
                 }
                 Start::Response { .. } => {

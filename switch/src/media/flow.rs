@@ -12,7 +12,7 @@ use super::pressed::Pressed;
 use super::relay::{DATAGRAM_LEN, Outlet, Relay};
 use super::reports::Reports;
 use super::sender::Sender;
-use super::silence::SilenceWatch;
+use super::silence::{Expect, Silence, SilenceWatch};
 use super::socket::LegSockets;
 use super::{Agreed, Phase, wheel};
 use crate::random;
@@ -81,8 +81,7 @@ impl Flow {
         if self.agreed.phase != agreed.phase {
             self.sender.begin_spurt();
         }
-        // A description is a sign of life too.
-        self.silence = SilenceWatch::default();
+        self.silence.descriptions += 1;
         self.agreed = agreed;
     }
 
@@ -120,14 +119,21 @@ impl Flow {
         sockets: &LegSockets,
         longest: Duration,
         now: Instant,
-    ) -> Option<Duration> {
-        let (signs, longest) = match &sockets.webrtc {
-            Some(webrtc) => (webrtc.received(), longest.max(WEBRTC_SILENCE)),
-            None => (self.hearing.reception().received() + self.reports.taken(), longest),
-        };
+    ) -> Option<Silence> {
         // A peer that holds us with `sendonly` or address 0.0.0.0 need not send anything.
-        let is_expected = self.is_answered() && self.agreed.receive && self.agreed.send;
-        self.silence.look(signs, is_expected, longest, now)
+        let expect = match (self.is_answered(), self.agreed.receive && self.agreed.send) {
+            (false, _) => Expect::Nothing,
+            (true, false) => Expect::Hold,
+            (true, true) => Expect::Media,
+        };
+        // A description is a sign of life too, except from a browser, which may reconnect in vain.
+        let plain = self.hearing.reception().received() + self.reports.taken();
+        let (signs, longest) = match &sockets.webrtc {
+            Some(webrtc) if expect == Expect::Hold => (webrtc.received(), longest),
+            Some(webrtc) => (webrtc.received(), longest.max(WEBRTC_SILENCE)),
+            None => (plain + self.silence.descriptions, longest),
+        };
+        self.silence.look(signs, expect, longest, now)
     }
 
     pub(super) fn report(&mut self, sockets: &mut LegSockets, now: Instant, bye: bool) {

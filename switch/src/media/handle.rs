@@ -3,11 +3,11 @@
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use nix::sys::eventfd::EventFd;
 use parking_lot::Mutex;
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 use tokio_util::sync::CancellationToken;
 use yunling_switch_contract::{
     LegId, MediaFigures, PlayId, PlayItem, PlayMode, Recording, RecordingId, Tap,
@@ -86,9 +86,17 @@ pub(super) struct Life {
     figures: OnceLock<MediaFigures>,
     /// Plays that found the queue full.
     lost_plays: Mutex<Vec<PlayId>>,
+    /// The start of a silence on hold, until the handle takes it.
+    silent_hold: Mutex<Option<Instant>>,
+    silent_hold_reported: Notify,
 }
 
 impl Life {
+    pub(super) fn report_silent_hold(&self, since: Instant) {
+        *self.silent_hold.lock() = Some(since);
+        self.silent_hold_reported.notify_one();
+    }
+
     pub(super) fn abandon(&self) {
         self.abandoned.store(true, Ordering::Release);
     }
@@ -209,6 +217,17 @@ impl MediaLeg {
     /// full command queue, or the plane was closed). Call [`Self::close`] for its figures.
     pub(crate) async fn ended(&self) {
         self.life.ended.cancelled().await;
+    }
+
+    /// Completes each time that a peer which holds the call has sent nothing for the silence limit.
+    /// Returns when the silence began. Safe to cancel.
+    pub(crate) async fn silent_hold(&self) -> Instant {
+        loop {
+            if let Some(since) = self.life.silent_hold.lock().take() {
+                return since;
+            }
+            self.life.silent_hold_reported.notified().await;
+        }
     }
 
     /// Sends digits to the peer, in place of other audio.

@@ -17,6 +17,7 @@ use super::meter::Meter;
 use super::playout::Playout;
 use super::pressed::{KeyPacket, Pressed};
 use super::relay::DATAGRAM_LEN;
+use super::silence::Silence;
 use super::socket::{Inbox, LegSockets, Port};
 use super::srtp::Srtp;
 use super::taps::Taps;
@@ -373,10 +374,10 @@ impl Leg {
     /// Tells if the peer has fallen silent for longer than it may.
     pub(super) fn look_for_silence(&mut self, longest: Duration, now: Instant) {
         let flow = self.flow.as_mut();
-        if let Some(silent) =
-            flow.and_then(|flow| flow.look_for_silence(&self.sockets, longest, now))
-        {
-            self.events.media_lost(silent);
+        match flow.and_then(|flow| flow.look_for_silence(&self.sockets, longest, now)) {
+            Some(Silence::Lost(silent)) => self.events.media_lost(silent),
+            Some(Silence::OnHold(since)) => self.ending.0.report_silent_hold(since),
+            None => {}
         }
     }
 

@@ -2,34 +2,60 @@
 
 use std::time::{Duration, Instant};
 
+/// What a peer's silence means.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub(super) enum Expect {
+    /// The call is not answered.
+    #[default]
+    Nothing,
+    /// The peer holds the call and need not send media, so only signalling can tell if it has gone.
+    Hold,
+    Media,
+}
+
+/// A silence that has just become too long.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Silence {
+    /// Reported once, with its length.
+    Lost(Duration),
+    /// Reported each time that the limit passes again, with its start.
+    OnHold(Instant),
+}
+
 /// Watches one peer.
 #[derive(Debug, Default)]
 pub(super) struct SilenceWatch {
-    /// Signs of life at the last look.
-    signs: u64,
+    /// Session descriptions after the first.
+    pub(super) descriptions: u64,
+    /// Signs of life and the expectation at the last look.
+    last: (u64, Expect),
     since: Option<Instant>,
-    told: bool,
+    reported_at: Option<Instant>,
 }
 
 impl SilenceWatch {
     /// Looks. `signs` are the packets that have come so far, to either port: a peer that sends
-    /// nothing while nobody speaks still reports by RTCP. `is_expected` is false while the peer may
-    /// be silent for ever: on hold, or not answered yet. Gives the length of a silence that has just
-    /// become too long, once.
+    /// nothing while nobody speaks still reports by RTCP.
     pub(super) fn look(
         &mut self,
         signs: u64,
-        is_expected: bool,
+        expect: Expect,
         longest: Duration,
         now: Instant,
-    ) -> Option<Duration> {
-        if signs != self.signs || !is_expected {
-            *self = Self { signs, since: Some(now), told: false };
+    ) -> Option<Silence> {
+        if std::mem::replace(&mut self.last, (signs, expect)) != (signs, expect) {
+            (self.since, self.reported_at) = (None, None);
+        }
+        let since = *self.since.get_or_insert(now);
+        if now < self.reported_at.unwrap_or(since) + longest {
             return None;
         }
-        let silent = now.saturating_duration_since(*self.since.get_or_insert(now));
-        let is_news = silent >= longest && !std::mem::replace(&mut self.told, silent >= longest);
-        is_news.then_some(silent)
+        let is_first = self.reported_at.replace(now).is_none();
+        match expect {
+            Expect::Nothing => None,
+            Expect::Hold => Some(Silence::OnHold(since)),
+            Expect::Media => is_first.then(|| Silence::Lost(now - since)),
+        }
     }
 }
 
@@ -38,31 +64,36 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_silence_is_told_once_and_none_on_hold() {
+    fn a_loss_is_reported_once_and_a_silent_hold_repeatedly() {
+        use Expect::{Hold, Media, Nothing};
         const LONGEST: Duration = Duration::from_secs(3);
         let start = Instant::now();
+        let at = |second| start + Duration::from_secs(second);
+        let (lost, held) = (Some(Silence::Lost(LONGEST)), Some(Silence::OnHold(at(25))));
         let mut watch = SilenceWatch::default();
-        // Second, signs of life so far, whether any are expected, whether it is told.
-        for (second, signs, is_expected, told) in [
-            (0, 0, false, false),
-            (9, 0, false, false),
-            (11, 0, true, false),
-            (12, 0, true, true),
-            (13, 0, true, false),
-            (20, 0, true, false),
-            (21, 1, true, false),
-            (23, 1, true, false),
-            (24, 1, true, true),
-            (25, 1, false, false),
-            (40, 1, false, false),
-            (42, 1, true, false),
-            (43, 2, true, false),
-            (45, 2, true, false),
-            (46, 2, true, true),
+        // Second, signs of life so far, what is expected, what is reported.
+        for (second, signs, expect, reported) in [
+            (0, 0, Nothing, None),
+            (8, 0, Nothing, None),
+            (9, 0, Media, None),
+            (11, 0, Media, None),
+            (12, 0, Media, lost),
+            (13, 0, Media, None),
+            (20, 0, Media, None),
+            (21, 1, Media, None),
+            (23, 1, Media, None),
+            (24, 1, Media, lost),
+            (25, 1, Hold, None),
+            (28, 1, Hold, held),
+            (30, 1, Hold, None),
+            (31, 1, Hold, held),
+            (34, 2, Hold, None),
+            (42, 2, Media, None),
+            (43, 3, Media, None),
+            (45, 3, Media, None),
+            (46, 3, Media, lost),
         ] {
-            let now = start + Duration::from_secs(second);
-            let found = watch.look(signs, is_expected, LONGEST, now);
-            assert_eq!(found.is_some(), told, "second {second}");
+            assert_eq!(watch.look(signs, expect, LONGEST, at(second)), reported, "{second}");
         }
     }
 }

@@ -10,6 +10,7 @@ use str0m::media::{Frequency, MediaKind};
 use str0m::net::{Protocol, Receive};
 use str0m::rtp::{RtpPacket, RtpWrite};
 use str0m::{Candidate, Event, IceCreds, Input, Output, Rtc, RtcError};
+use tokio_util::sync::CancellationToken;
 
 use super::rtp;
 use super::socket::Datagram;
@@ -51,8 +52,10 @@ pub(crate) struct WebRtc {
     deadline: Instant,
     sources: Vec<u32>,
     index: PacketIndex,
-    /// Datagrams from the connected browser.
+    /// Datagrams from a connected browser, in all dialogs of the leg.
     received: u64,
+    /// Taken and cancelled when ICE and DTLS have connected.
+    connected: Option<CancellationToken>,
     plain: Vec<u8>,
 }
 
@@ -61,6 +64,7 @@ impl WebRtc {
         certificate: &Certificate,
         local: &LocalWebRtc,
         remote: &RemoteWebRtc,
+        connected: CancellationToken,
         now: Instant,
     ) -> Result<Box<Self>, RtcError> {
         let credentials =
@@ -103,17 +107,21 @@ impl WebRtc {
             sources: Vec::new(),
             index: PacketIndex::default(),
             received: 0,
+            connected: Some(connected),
             plain: Vec::new(),
         }))
     }
 
     /// Replaces the transport for a new dialog. Within a dialog, only ICE credentials can change.
-    pub(super) fn install(self: Box<Self>, slot: &mut Option<Box<Self>>) {
+    pub(super) fn install(mut self: Box<Self>, slot: &mut Option<Box<Self>>) {
         match slot {
             Some(current) if current.local == self.local => {
                 current.rtc.direct_api().set_remote_ice_credentials(self.remote)
             }
-            _ => *slot = Some(self),
+            _ => {
+                self.received = slot.as_ref().map_or(0, |old| old.received);
+                *slot = Some(self);
+            }
         }
     }
 
@@ -200,6 +208,9 @@ impl WebRtc {
                 }
             }
         };
+        if let Some(connected) = self.connected.take_if(|_| self.rtc.is_connected()) {
+            connected.cancel();
+        }
     }
 
     fn serialise(&mut self, RtpPacket { header, payload, .. }: &RtpPacket) -> &[u8] {

@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use yunling_switch_contract::Binding;
 
+use super::reachability::Reachability;
 use crate::sip::call::Status;
 use crate::sip::fields::session_expires::delta_seconds;
 use crate::sip::fields::{self, NameAddr, UriParts};
@@ -14,10 +15,6 @@ const MAX_EXPIRES_S: u32 = 3_600;
 /// SIP phones of one agent, and separately its pages. A further one replaces the oldest.
 const MAX_CONTACTS: usize = 16;
 const MAX_URI_BYTES: usize = 512;
-/// Many NATs forget a UDP mapping after 30 s.
-const NAT_KEEP_ALIVE_S: u32 = 25;
-/// Well within the time after which we close an idle connection.
-const STREAM_KEEP_ALIVE_S: u32 = 240;
 
 /// One binding.
 #[derive(Debug, Clone)]
@@ -26,25 +23,19 @@ pub(crate) struct Contact {
     /// Where requests go, whatever the URI says.
     pub flow: Target,
     pub page: Option<String>,
-    user_agent: String,
+    pub user_agent: String,
     credential: String,
     /// Call-ID and CSeq of its last REGISTER.
     registration: (String, u32),
     expires_at: Instant,
-    kept_alive_at: Instant,
+    /// When it first registered from this address.
+    pub flow_since: Instant,
+    reachability: Reachability,
 }
 
 impl Contact {
-    fn keep_alive_s(&self) -> Option<u32> {
-        let (source, is_stream) = (self.flow.address, self.flow.is_reliable());
-        let is_direct = UriParts::parse(&self.uri)
-            .is_some_and(|uri| uri.host.parse() == Ok(source.ip().to_canonical()));
-        match (self.flow.is_websocket(), is_direct) {
-            (true, _) => None,
-            (false, true) if is_stream => Some(STREAM_KEEP_ALIVE_S),
-            // STUN or an ALG can hide a NAT.
-            (false, _) => Some(NAT_KEEP_ALIVE_S),
-        }
+    pub(super) fn is_reachable(&self) -> bool {
+        self.reachability.is_reachable()
     }
 }
 
@@ -86,7 +77,7 @@ impl Bindings {
                 continue;
             }
             let user_agent = request.header("User-Agent").unwrap_or_default();
-            self.insert(Contact {
+            let mut contact = Contact {
                 uri: uri.to_owned(),
                 flow,
                 page: page.map(str::to_owned),
@@ -94,8 +85,14 @@ impl Bindings {
                 credential: credential.to_owned(),
                 registration: (request.call_id().to_owned(), request.cseq()),
                 expires_at: now + self.second * expires_s,
-                kept_alive_at: now,
-            });
+                flow_since: now,
+                reachability: Reachability::registered(now),
+            };
+            if let Some(old) = self.contacts.iter().find(|old| old.flow == flow) {
+                (contact.flow_since, contact.reachability) = (old.flow_since, old.reachability);
+                contact.reachability.on_message(now);
+            }
+            self.insert(contact);
         }
         let listed =
             self.report(now).into_iter().rev().filter(|binding| binding.page.as_deref() == page);
@@ -121,8 +118,8 @@ impl Bindings {
                 credential: binding.credential,
                 registration: (String::new(), 0),
                 expires_at: now + self.second * binding.expires_s.min(MAX_EXPIRES_S),
-                // The NAT mapping has aged during the restart.
-                kept_alive_at: now.checked_sub(self.second * NAT_KEEP_ALIVE_S).unwrap_or(now),
+                flow_since: now,
+                reachability: Reachability::restored(binding.is_reachable, now),
             },
         );
     }
@@ -158,17 +155,27 @@ impl Bindings {
         self.contacts.extract_if(.., |contact| contact.credential == credential).count() > 0
     }
 
-    /// Adds the contacts that need a keep-alive now to `due`.
-    pub(super) fn take_keep_alives(&mut self, due: &mut Vec<Contact>, now: Instant) {
-        for contact in &mut self.contacts {
-            if contact
-                .keep_alive_s()
-                .is_some_and(|every| now >= contact.kept_alive_at + self.second * every)
-            {
-                contact.kept_alive_at = now;
+    /// Adds the contacts that need a keep-alive now to `due`. Returns whether one became unreachable.
+    pub(super) fn take_keep_alives(&mut self, due: &mut Vec<Contact>, now: Instant) -> bool {
+        let mut has_changed = false;
+        for contact in self.contacts.iter_mut().filter(|contact| contact.page.is_none()) {
+            let was_reachable = contact.is_reachable();
+            if contact.reachability.on_time(self.second, now) {
                 due.push(contact.clone());
             }
+            has_changed |= contact.is_reachable() != was_reachable;
         }
+        has_changed
+    }
+
+    /// Updates the SIP phone at an address. Returns whether its reachability changed.
+    pub(super) fn update(&mut self, flow: Target, update: impl FnOnce(&mut Reachability)) -> bool {
+        let mut phones = self.contacts.iter_mut().filter(|contact| contact.page.is_none());
+        phones.find(|contact| contact.flow == flow).is_some_and(|contact| {
+            let was_reachable = contact.is_reachable();
+            update(&mut contact.reachability);
+            contact.is_reachable() != was_reachable
+        })
     }
 
     pub(crate) fn report(&self, now: Instant) -> Vec<Binding> {
@@ -182,6 +189,7 @@ impl Bindings {
                 page: contact.page.clone(),
                 user_agent: contact.user_agent.clone(),
                 credential: contact.credential.clone(),
+                is_reachable: contact.is_reachable(),
                 expires_s: contact
                     .expires_at
                     .duration_since(now)

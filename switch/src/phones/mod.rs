@@ -3,6 +3,7 @@
 mod authenticator;
 mod bindings;
 mod identity;
+mod reachability;
 #[cfg(test)]
 mod tests;
 mod websocket;
@@ -13,9 +14,9 @@ use std::time::{Duration, Instant};
 
 pub(crate) use authenticator::Authenticator;
 pub(crate) use bindings::{Bindings, Contact};
-use bytes::Bytes;
 pub(crate) use identity::Identity;
 use parking_lot::Mutex;
+use reachability::Reachability;
 use yunling_switch_contract::{Binding, EventSink, PhoneId};
 
 use crate::random;
@@ -25,7 +26,7 @@ use crate::sip::fields::options;
 use crate::sip::stack::{Message, Method, Stack, Target};
 use crate::supervision::Vitals;
 
-/// The start of a keep-alive's Call-ID.
+/// A keep-alive's Call-ID is this, a random ID, and the phone: `keep-alive-<id>.<user>.<account>`.
 pub(crate) const KEEP_ALIVE: &str = "keep-alive-";
 
 pub(crate) struct Registrar {
@@ -146,7 +147,36 @@ impl Registrar {
     ) -> Option<Contact> {
         let phones = self.phones.lock();
         let mut contacts = phones.get(phone)?.contacts().iter();
-        contacts.rfind(|contact| filter(contact) && self.stack.is_linked(&contact.flow)).cloned()
+        let is_usable =
+            |contact: &Contact| contact.is_reachable() && self.stack.is_linked(&contact.flow);
+        contacts.rfind(|contact| filter(contact) && is_usable(contact)).cloned()
+    }
+
+    /// A phone's message came from this address.
+    pub(crate) fn on_message(&self, phone: &PhoneId, source: Target) {
+        self.update(phone, source, |state| state.on_message(Instant::now()));
+    }
+
+    /// Any response counts, whatever its status.
+    pub(crate) fn on_keep_alive_reply(&self, response: &Message, source: Target) {
+        let mut parts = response.call_id().splitn(3, '.').skip(1);
+        if let (Some(user), Some(account)) = (parts.next(), parts.next()) {
+            let phone = PhoneId { account: account.into(), user: user.into() };
+            self.update(&phone, source, |state| state.on_keep_alive_reply(Instant::now()));
+        }
+    }
+
+    /// A call's request to this address, sent at `sent_at`, got no response.
+    pub(crate) fn on_timeout(&self, phone: &PhoneId, flow: Target, sent_at: Instant) {
+        self.update(phone, flow, |state| state.on_timeout(sent_at));
+    }
+
+    fn update(&self, phone: &PhoneId, flow: Target, update: impl FnOnce(&mut Reachability)) {
+        if let Some(bindings) = self.phones.lock().get_mut(phone)
+            && bindings.update(flow, update)
+        {
+            self.sink.bindings(phone, bindings.report(Instant::now()));
+        }
     }
 
     fn prune(&self, phone: &PhoneId, bindings: &mut Bindings, now: Instant) {
@@ -157,29 +187,36 @@ impl Registrar {
 
     fn sweep(&self, now: Instant) {
         self.authenticator.lock().sweep(now);
-        let mut due = Vec::new();
+        let mut keep_alives = Vec::new();
         self.phones.lock().retain(|phone, bindings| {
             self.prune(phone, bindings, now);
-            bindings.take_keep_alives(&mut due, now);
+            let mut due = Vec::new();
+            if bindings.take_keep_alives(&mut due, now) {
+                self.sink.bindings(phone, bindings.report(now));
+            }
+            keep_alives.extend(due.into_iter().map(|contact| (phone.clone(), contact)));
             !bindings.contacts().is_empty()
         });
-        for contact in due {
-            let (stack, request) = (Arc::clone(&self.stack), self.keep_alive(&contact));
-            // At most one task for each contact: a write times out before the next one is due.
-            tokio::spawn(async move { stack.send_back(&request, contact.flow).await });
+        for (phone, contact) in keep_alives {
+            self.send_keep_alive(&phone, &contact);
         }
     }
 
     /// An OPTIONS, because some NATs only keep a mapping for outgoing traffic such as its response.
-    fn keep_alive(&self, contact: &Contact) -> Bytes {
-        let (local, id) = (self.stack.party_for(&contact.flow), hex::encode(random::bytes::<8>()));
-        Composer::request(Method::Options, &contact.uri)
+    pub(crate) fn send_keep_alive(&self, phone: &PhoneId, contact: &Contact) {
+        let (stack, flow) = (Arc::clone(&self.stack), contact.flow);
+        let (local, id) = (stack.party_for(&flow), hex::encode(random::bytes::<8>()));
+        let request = Composer::request(Method::Options, &contact.uri)
             .header("Via", local.via(&format!("z9hG4bK{id}")))
             .header("Max-Forwards", 70)
             .header("From", format_args!("<sip:ping@{}>;tag={id}", local.advertised))
             .header("To", format_args!("<{}>", contact.uri))
-            .header("Call-ID", format_args!("{KEEP_ALIVE}{id}"))
+            .header("Call-ID", format_args!("{KEEP_ALIVE}{id}.{}.{}", phone.user, phone.account))
             .header("CSeq", "1 OPTIONS")
-            .bare()
+            .bare();
+        // The replies of a whole office must not be dropped as a flood.
+        stack.vouch(flow.address.ip());
+        // Few tasks for each contact: a write times out within seconds.
+        tokio::spawn(async move { stack.send_back(&request, flow).await });
     }
 }

@@ -40,6 +40,12 @@ impl LocalParty {
         format!("SIP/2.0/{transport} {};branch={branch};rport", self.advertised)
     }
 
+    /// How a phone is shown the other party. An empty user is anonymous.
+    pub(crate) fn party_uri(&self, user: &str) -> String {
+        let user = if user.is_empty() { "anonymous".to_owned() } else { escape_user(user) };
+        format!("sip:{user}@{}", bracketed(&self.advertised.ip().to_string()))
+    }
+
     /// A Contact entry.
     pub(crate) fn contact(&self, user: &str) -> String {
         let parameter =
@@ -169,14 +175,13 @@ impl Invite {
         local: LocalParty,
     ) -> Self {
         let host = bracketed(&local.advertised.ip().to_string());
-        let user =
-            if dial.from.is_empty() { "anonymous".to_owned() } else { escape_user(&dial.from) };
+        let from_uri = local.party_uri(&dial.from);
         Self {
             ids,
-            from_uri: format!("sip:{user}@{host}"),
+            user: escape_user(&user_of(&from_uri)),
+            from_uri,
             to_uri: format!("sip:{}@{host}", escape_user(&dial.phone.user)),
             uri: contact,
-            user,
             // A WebPhone's call outlives its socket, so a failed refresh must not end it.
             session_timer: if local.is_websocket {
                 SessionTimer::Off

@@ -31,6 +31,11 @@ impl Timers {
     pub(crate) fn t1x64(&self) -> Duration {
         self.t1 * 64
     }
+
+    /// How long a silent phone has to reply to a probe within its dialog: 8 s.
+    pub(crate) fn probe(&self) -> Duration {
+        self.t1 * 16
+    }
 }
 
 impl Default for Timers {

@@ -1,8 +1,10 @@
 //! One leg's task: the shell round the call machine. It owns the leg's media, feeds the machine
 //! with messages, timers and the platform's wishes, and carries out what it decides.
 
+mod devices;
 mod phone;
 mod setup;
+mod webphone;
 
 use std::collections::VecDeque;
 use std::panic::AssertUnwindSafe;
@@ -15,7 +17,7 @@ use tokio::time::sleep_until;
 use tokio_util::sync::CancellationToken;
 use tracing::Instrument as _;
 use yunling_switch_contract::{
-    EventKind, HangUpWhy, KeySource, Media, MediaFigures, Peer, PlayEnd, Termination,
+    DialogState, EventKind, HangUpWhy, KeySource, Media, MediaFigures, Peer, PlayEnd, Termination,
     TerminationKind,
 };
 
@@ -26,9 +28,11 @@ use crate::media::{Agreed, Latching, MediaLeg, Phase};
 use crate::sdp::Agreement;
 use crate::sip::call::{Call, Hop, Output, Purpose, Sending};
 use crate::sip::stack::{Lost, Reached, Target, Unreachable};
+use devices::Devices;
 use phone::Phone;
 pub(super) use phone::PhoneDialogs;
 pub(super) use setup::Setup;
+use webphone::Connecting;
 
 /// Starts a leg's task.
 pub(super) fn spawn(core: Arc<Core>, setup: Setup, ends: LegEnds, report: Report) {
@@ -56,7 +60,11 @@ async fn supervise(core: Arc<Core>, setup: Setup, ends: LegEnds, report: Report)
         flow: None,
         followed: None,
         phone: None,
+        devices: None,
+        connecting: None,
         is_held: false,
+        silent_since: None,
+        is_gone: false,
         is_reconnecting: false,
         lost: None,
     };
@@ -64,7 +72,8 @@ async fn supervise(core: Arc<Core>, setup: Setup, ends: LegEnds, report: Report)
     if ran.is_err() {
         tracing::error!(leg = %leg.report.leg, "a leg's task panicked; ending the leg");
         figures::leg_panicked();
-        if AssertUnwindSafe(leg.abandon()).catch_unwind().await.is_err() {
+        let ending = leg.abandon(TerminationKind::EngineFault, "internal call engine error");
+        if AssertUnwindSafe(ending).catch_unwind().await.is_err() {
             tracing::error!(leg = %leg.report.leg, "panicked again while ending the leg");
         }
     }
@@ -89,8 +98,14 @@ struct Leg {
     flow: Option<Target>,
     followed: Option<Following>,
     phone: Option<Box<Phone>>,
+    devices: Option<Box<Devices>>,
+    connecting: Option<Box<Connecting>>,
     /// A phone has us on hold.
     is_held: bool,
+    /// The start of the holding phone's last silence.
+    silent_since: Option<Instant>,
+    /// That silence was reported as `MediaLost`.
+    is_gone: bool,
     /// The leg is answered and its current dialog is not.
     is_reconnecting: bool,
     /// Of the connection that the INVITE goes over, and then the BYE.
@@ -105,6 +120,10 @@ enum Wake {
     Time,
     ConnectionLost,
     MediaEnded,
+    MediaConnected,
+    MediaTimeout,
+    SilentHold(Instant),
+    DeviceTimer,
 }
 
 impl Leg {
@@ -127,9 +146,14 @@ impl Leg {
             let deadline = call.deadline();
             let on_connection = call.hangs_on_connection();
             let live = !self.report.is_ended();
+            let connecting = self.connecting.as_deref().filter(|_| live && !hung_up);
+            let device_deadline = self.devices.as_deref().and_then(Devices::deadline);
+            let is_phone = live && self.phone.is_some();
             let wake = tokio::select! {
                 biased;
                 why = hang_up.asked(), if live && !hung_up => Wake::HangUp(why),
+                () = cancelled(connecting.and_then(Connecting::connected)) => Wake::MediaConnected,
+                () = at(connecting.map(Connecting::deadline)) => Wake::MediaTimeout,
                 Some(letter) = letter(self.inbox.as_mut()) => Wake::Letter(letter),
                 command = self.commands.recv(), if commands_open => match command {
                     Some(command) => Wake::Command(command),
@@ -139,6 +163,8 @@ impl Leg {
                     }
                 },
                 () = at(deadline) => Wake::Time,
+                () = at(device_deadline) => Wake::DeviceTimer,
+                since = silent_hold(self.media.as_ref()), if is_phone => Wake::SilentHold(since),
                 () = cancelled(self.lost.as_ref()), if on_connection => Wake::ConnectionLost,
                 () = media_ended(self.media.as_ref()), if live && self.media.is_some() => Wake::MediaEnded,
             };
@@ -154,15 +180,23 @@ impl Leg {
                     }
                 }
                 Wake::Letter(letter) => {
-                    let back =
-                        self.phone.as_mut().map_or(letter.1, |phone| phone.observe(call, &letter));
-                    call.on_message(&letter.0, back, now, &mut out);
+                    let phone = self.phone.as_mut();
+                    if let Some(back) = phone.map_or(Some(letter.1), |it| it.observe(call, &letter))
+                    {
+                        call.on_message(&letter.0, back, now, &mut out);
+                    }
                 }
                 Wake::Command(LegCommand::TransferResult(code)) => {
                     call.finish_transfer(code, now, &mut out)
                 }
                 Wake::Command(LegCommand::Reconnect { page, auto_answer }) if !hung_up => {
                     Box::pin(self.reconnect(page, auto_answer)).await;
+                }
+                Wake::Command(LegCommand::Identify(user)) => {
+                    call.identify(&user, now);
+                    if let Some(devices) = &mut self.devices {
+                        devices.identify(&user);
+                    }
                 }
                 Wake::Command(LegCommand::Acknowledge) => call.acknowledge(&mut out),
                 Wake::Command(LegCommand::Ring) => call.ring(now, &mut out),
@@ -174,6 +208,10 @@ impl Leg {
                     call.abandon(now, &mut out);
                     self.end_with(TerminationKind::EngineFault, "the leg's media ended").await;
                 }
+                Wake::MediaConnected => self.on_media_connected(),
+                Wake::MediaTimeout => Box::pin(self.on_media_timeout()).await,
+                Wake::SilentHold(since) => self.on_silent_hold(since, now, &mut out),
+                Wake::DeviceTimer => self.on_device_timer(now, &mut out),
             }
             self.carry_out(out).await;
         }
@@ -228,6 +266,7 @@ impl Leg {
             (LegCommand::Tap(taps), Some(media)) => media.tap(taps),
             (LegCommand::StopPlay(_) | LegCommand::SendDtmf(_) | LegCommand::Tap(_), None)
             | (LegCommand::TransferResult(_) | LegCommand::Reconnect { .. }, _)
+            | (LegCommand::Identify(_), _)
             | (LegCommand::Acknowledge | LegCommand::Ring | LegCommand::Answer, _) => {}
         }
     }
@@ -244,6 +283,7 @@ impl Leg {
                 Output::Trying
                 | Output::Ringing { .. }
                 | Output::Early(_)
+                | Output::Forwarded(_)
                 | Output::StopMedia
                 | Output::Ended(_)
                     if self.is_reconnecting => {}
@@ -253,6 +293,8 @@ impl Leg {
                 }
                 Output::Redirected(target) => (self.trunk, self.lost) = (Some(target), None),
                 Output::Transfer(target) => outputs.extend(self.on_transfer(target)),
+                Output::Forwarded(target) => self.report.deliver(EventKind::Forwarded { target }),
+                Output::Gone { probed_at } => self.report_gone(probed_at),
                 Output::Trying => {
                     self.on_reply();
                     self.report.deliver(EventKind::Trying);
@@ -262,26 +304,20 @@ impl Leg {
                     self.report.deliver(EventKind::Ringing { code, early_media });
                 }
                 Output::Early(agreement) => self.connect(agreement, Phase::Early),
-                Output::Answered { mut dialog, agreement } => {
-                    if let Some(phone) = &self.phone {
-                        dialog.origin = Some(phone.origin());
-                    }
-                    self.on_reply();
-                    if self.peer.is_some() {
-                        figures::answered(self.dialled_at.elapsed());
-                    }
-                    self.answered = true;
+                Output::Answered { dialog, agreement } => {
                     self.connect(agreement, Phase::Answered);
-                    let media = Media {
-                        codec: agreement.codec,
-                        ptime_ms: agreement.ptime_ms,
-                        telephone_event: agreement.telephone_event.is_some(),
-                    };
-                    self.report.deliver(EventKind::Answered { dialog, media });
+                    match self.phone.as_ref().and_then(|phone| phone.media_connected()) {
+                        Some(connected) => self.await_media(dialog, agreement, connected),
+                        None => self.report_answer(dialog, agreement),
+                    }
                 }
                 Output::Changed(agreement) => {
                     self.connect(agreement, Phase::Answered);
-                    self.report_hold(!agreement.send);
+                    self.is_gone = false;
+                    match &mut self.connecting {
+                        Some(connecting) => connecting.on_changed(agreement),
+                        None => self.report_hold(!agreement.send),
+                    }
                 }
                 Output::Key(key) => match &self.media {
                     // Which knows whether it has come in the media as well.
@@ -291,8 +327,22 @@ impl Leg {
                     }
                 },
                 Output::ForeignChallenge(source) => figures::foreign_challenge(source),
-                Output::StopMedia => self.close_media().await,
+                Output::StopMedia => {
+                    if let Some(connecting) = &mut self.connecting {
+                        connecting.forget_answer();
+                    }
+                    self.close_media().await;
+                }
                 Output::Ended(mut termination) => {
+                    if self.devices.is_some()
+                        && let Some(invite) = Box::pin(self.fail_over(&termination)).await
+                    {
+                        outputs = invite.into();
+                        continue;
+                    }
+                    if self.connecting.is_some() {
+                        Connecting::correct(&mut termination);
+                    }
                     self.blame_server(&mut termination).await;
                     if termination.sip_code.is_some() {
                         self.on_reply();
@@ -301,6 +351,24 @@ impl Leg {
                 }
             }
         }
+    }
+
+    fn report_answer(&mut self, mut dialog: Box<DialogState>, agreement: Agreement) {
+        if let Some(phone) = &self.phone {
+            dialog.origin = Some(phone.origin());
+        }
+        self.on_reply();
+        if self.peer.is_some() {
+            figures::answered(self.dialled_at.elapsed());
+        }
+        (self.answered, self.devices) = (true, None);
+        let media = Media {
+            codec: agreement.codec,
+            ptime_ms: agreement.ptime_ms,
+            telephone_event: agreement.telephone_event.is_some(),
+        };
+        self.report.deliver(EventKind::Answered { dialog, media });
+        self.report_hold(!agreement.send);
     }
 
     /// Tells the machine, and gives what it does then.
@@ -332,9 +400,10 @@ impl Leg {
 
     async fn send(&mut self, sending: Sending) -> Option<(Purpose, Unreachable)> {
         let Sending { bytes, hop, purpose } = sending;
+        let moved = self.phone.as_ref().and_then(|phone| phone.second_hop(&hop, purpose));
         let hop = self.route(hop);
         let courier = &self.core.courier;
-        if let Some(second) = self.call.as_ref().and_then(|call| call.second_hop(&hop)) {
+        if let Some(second) = moved.or_else(|| self.call.as_ref()?.second_hop(&hop)) {
             courier.send_unawaited(bytes.clone(), second).await;
         }
         if purpose == Purpose::Reply {
@@ -406,6 +475,7 @@ impl Leg {
             return;
         }
         self.report.shut();
+        self.devices = None;
         self.close_media().await;
         while let Ok(command) = self.commands.try_recv() {
             self.on_command(command);
@@ -413,8 +483,8 @@ impl Leg {
         self.report.ended(termination, self.figures);
     }
 
-    /// After a panic: one CANCEL or BYE, then the last event. The media goes with the leg.
-    async fn abandon(&mut self) {
+    /// Sends one CANCEL or BYE, then the last event without waiting for a response.
+    async fn abandon(&mut self, kind: TerminationKind, text: &str) {
         let mut out = Vec::new();
         if let Some(call) = &mut self.call {
             call.abandon(Instant::now(), &mut out);
@@ -424,7 +494,7 @@ impl Leg {
                 let _best_effort = self.send(sending).await;
             }
         }
-        self.end_with(TerminationKind::EngineFault, "internal call engine error").await;
+        self.end_with(kind, text).await;
     }
 }
 
@@ -450,6 +520,13 @@ async fn cancelled(token: Option<&CancellationToken>) {
 async fn media_ended(media: Option<&MediaLeg>) {
     match media {
         Some(media) => media.ended().await,
+        None => std::future::pending().await,
+    }
+}
+
+async fn silent_hold(media: Option<&MediaLeg>) -> Instant {
+    match media {
+        Some(media) => media.silent_hold().await,
         None => std::future::pending().await,
     }
 }

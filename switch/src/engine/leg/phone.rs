@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Instant;
 
 use parking_lot::Mutex;
+use tokio_util::sync::CancellationToken;
 use yunling_switch_contract::{
     Codec, DialPhone, DialogOrigin, EventKind, HangUpWhy, LegId, PhoneId, TerminationKind,
     Transport,
@@ -18,11 +19,11 @@ use crate::media::{MediaLeg, WebRtc};
 use crate::phones::Contact;
 use crate::sdp::{LocalWebRtc, RemoteWebRtc, Session};
 use crate::sip::authorizer::Authorizer;
-use crate::sip::call::{Call, Hop, Output};
+use crate::sip::call::{Call, Hop, Output, Purpose, Sending};
 use crate::sip::fields::ReferTo;
 use crate::sip::ids::CallIds;
 use crate::sip::invite::Invite;
-use crate::sip::stack::{Target, Unreachable};
+use crate::sip::stack::{Start, Target, Unreachable};
 
 /// The legs of phones by Call-ID and our tag, for Replaces.
 pub(in crate::engine) type PhoneDialogs = Mutex<HashMap<(String, String), (PhoneId, LegId)>>;
@@ -34,6 +35,10 @@ pub(super) struct Phone {
     dialog: (String, String),
     /// Where its messages come from. We never use its Contact's address or connect to it.
     flow: Target,
+    /// When `flow` was last known to be right.
+    flow_at: Instant,
+    /// Of its registration, if it has one. It tells most of an agent's devices apart.
+    user_agent: Option<String>,
     web: Option<WebPhone>,
 }
 
@@ -44,6 +49,8 @@ struct WebPhone {
     local: LocalWebRtc,
     /// From its last session description.
     remote: Option<RemoteWebRtc>,
+    /// Cancelled when the media of this dialog connects.
+    connected: CancellationToken,
 }
 
 impl Drop for Phone {
@@ -56,23 +63,70 @@ impl Phone {
     pub(super) fn new(leg: &Leg, id: PhoneId, ids: &CallIds, flow: Target) -> Box<Self> {
         let dialog = (ids.call_id.clone(), ids.tag.clone());
         leg.core.phone_dialogs.lock().insert(dialog.clone(), (id.clone(), leg.report.leg.clone()));
-        Box::new(Self { core: Arc::clone(&leg.core), id, dialog, flow, web: None })
+        let contact = leg.core.registrar.find(&id, |contact| contact.flow == flow);
+        Box::new(Self {
+            user_agent: contact.map(|contact| contact.user_agent),
+            core: Arc::clone(&leg.core),
+            id,
+            dialog,
+            flow,
+            flow_at: Instant::now(),
+            web: None,
+        })
     }
 
     pub(super) fn origin(&self) -> DialogOrigin {
         DialogOrigin { udp: (!self.flow.is_reliable()).then_some(self.flow.address), invite: None }
     }
 
-    /// Learns from a message before the call sees it. Returns where a response goes.
-    pub(super) fn observe(&mut self, call: &Call, letter: &Letter) -> Target {
+    /// Learns from a message before the call sees it. Returns where a response goes, or `None` if
+    /// the call must not see the message.
+    pub(super) fn observe(&mut self, call: &Call, letter: &Letter) -> Option<Target> {
         let (message, source) = (&letter.0, letter.0.source(letter.1));
-        if call.owns(message) && source.transport == self.flow.transport {
-            self.flow = source;
+        self.core.registrar.on_message(&self.id, source);
+        let is_phone = match message.start() {
+            Start::Request(_) => call.owns(message) && source.transport == self.flow.transport,
+            Start::Response { .. } if source == self.flow => true,
+            Start::Response { status, .. } => match self.newer_flow() == Some(source) {
+                // The new registration is another device.
+                true if *status == 481 => return None,
+                is_newer => is_newer,
+            },
+        };
+        if is_phone {
+            (self.flow, self.flow_at) = (source, Instant::now());
         }
         if let (Some(web), Some(sdp)) = (&mut self.web, message.sdp()) {
             web.remote = RemoteWebRtc::parse(sdp);
         }
-        source
+        Some(source)
+    }
+
+    /// Where a copy of a request in this dialog goes. A registration from a new address may be this
+    /// phone or another device of the agent, and only the response tells which.
+    pub(super) fn second_hop(&self, hop: &Hop, purpose: Purpose) -> Option<Hop> {
+        if purpose == Purpose::Invite || matches!(hop, Hop::Back(_)) {
+            return None;
+        }
+        self.newer_flow().map(Hop::Back)
+    }
+
+    /// An address that the agent has registered from since this phone's last message.
+    fn newer_flow(&self) -> Option<Target> {
+        let is_newer = |contact: &Contact| {
+            self.web.is_none()
+                && contact.page.is_none()
+                && contact.flow_since > self.flow_at
+                && self.user_agent.as_ref().is_none_or(|ours| *ours == contact.user_agent)
+                && contact.flow.transport == self.flow.transport
+        };
+        let newer = self.core.registrar.find(&self.id, is_newer)?.flow;
+        Some(newer).filter(|newer| Some(*newer) != self.open_flow())
+    }
+
+    /// For a WebPhone, a token that is cancelled when its media connects.
+    pub(super) fn media_connected(&self) -> Option<CancellationToken> {
+        self.web.as_ref().map(|web| web.connected.clone())
     }
 
     pub(super) fn route(&self, hop: Hop) -> Hop {
@@ -102,8 +156,9 @@ impl Phone {
 
     /// Gives a WebPhone's media its transport.
     pub(super) fn secure(&self, media: &MediaLeg) -> Result<(), str0m::RtcError> {
-        if let Some(WebPhone { local, remote: Some(remote), .. }) = &self.web {
-            media.set_webrtc(WebRtc::new(&self.core.certificate, local, remote, Instant::now())?);
+        if let Some(WebPhone { local, remote: Some(remote), connected, .. }) = &self.web {
+            let (certificate, now) = (&self.core.certificate, Instant::now());
+            media.set_webrtc(WebRtc::new(certificate, local, remote, connected.clone(), now)?);
         }
         Ok(())
     }
@@ -111,37 +166,58 @@ impl Phone {
     /// Sends the messages among the outputs and ignores the rest.
     async fn send(&self, out: &mut Vec<Output>) {
         for output in std::mem::take(out) {
-            if let Output::Send(sending) = output {
-                self.core.courier.send_unawaited(sending.bytes, self.route(sending.hop)).await;
+            if let Output::Send(Sending { bytes, hop, .. }) = output {
+                self.core.courier.send_unawaited(bytes, self.route(hop)).await;
             }
         }
     }
 }
 
 impl Leg {
-    /// Calls a phone. The new dialog replaces the leg's current one, if it has one.
+    /// Calls a phone. `attempt` counts a WebPhone's dialogs.
     pub(super) async fn dial_phone(&mut self, dial: DialPhone, attempt: u8) {
-        let core = Arc::clone(&self.core);
-        let Some(rtp) = self.media.as_ref().map(MediaLeg::local) else { return };
-        let Some(contact) = core.registrar.find(&dial.phone, |contact| contact.page == dial.page)
-        else {
-            if !self.answered {
-                self.retire_dialog().await;
-                self.end_with(TerminationKind::Unreachable, &Unreachable::Phone.to_string()).await;
+        let contact = self.core.registrar.find(&dial.phone, |contact| contact.page == dial.page);
+        let out = match contact {
+            Some(contact) if dial.page.is_none() => {
+                self.invite_device(dial, contact, Vec::new()).await
             }
-            return;
+            Some(contact) => self.invite_phone(&dial, &contact, attempt).await,
+            None if self.answered => return,
+            None => {
+                self.retire_dialog().await;
+                let text = Unreachable::Phone.to_string();
+                return self.end_with(TerminationKind::Unreachable, &text).await;
+            }
         };
+        self.carry_out(out).await;
+    }
+
+    /// Starts a dialog with a contact, in place of the leg's current one. Returns its INVITE.
+    pub(super) async fn invite_phone(
+        &mut self,
+        dial: &DialPhone,
+        contact: &Contact,
+        attempt: u8,
+    ) -> Vec<Output> {
+        let core = Arc::clone(&self.core);
+        let Some(rtp) = self.media.as_ref().map(MediaLeg::local) else { return Vec::new() };
         self.retire_dialog().await;
         let (ids, flow) = (core.ids.of(&dial.leg, attempt), contact.flow);
         let mut phone = Phone::new(self, dial.phone.clone(), &ids, flow);
         self.inbox = Some(Registry::open_inbox(&core.registry, &ids.call_id));
         self.followed = core.tracer.follow(&ids.call_id, dial.owner, &dial.leg, 0);
-        let invite = Invite::to_phone(ids, &dial, contact.uri, core.stack.party_for(&flow));
+        let invite = Invite::to_phone(ids, dial, contact.uri.clone(), core.stack.party_for(&flow));
         let (id, codecs) = (invite.ids.session_id(), vec![Codec::Pcma, Codec::Pcmu]);
         let session = if flow.is_websocket() {
             let candidate = SocketAddr::new(core.webrtc_address.unwrap_or(rtp.ip()), rtp.port());
             let local = core.certificate.offer(candidate);
-            phone.web = Some(WebPhone { dial, attempt, local: local.clone(), remote: None });
+            phone.web = Some(WebPhone {
+                dial: dial.clone(),
+                attempt,
+                local: local.clone(),
+                remote: None,
+                connected: CancellationToken::new(),
+            });
             Session::webrtc(id, local, codecs)
         } else {
             Session::new(id, rtp, codecs)
@@ -149,25 +225,30 @@ impl Leg {
         (self.phone, self.trunk, self.lost) = (Some(phone), Some(flow), core.stack.lost(flow));
         self.is_reconnecting = self.answered;
         let (mut timers, mut out) = (core.timers, Vec::new());
-        if self.is_reconnecting {
-            // The platform does not see this answer, so it sends no `Acknowledge`.
+        if flow.is_websocket() {
+            // The platform sees this answer late or never, and no WebSocket survives a restart.
             timers.acknowledge = std::time::Duration::ZERO;
         }
         let authorizer = Authorizer::new(None, Arc::default(), String::new());
         self.call =
             Some(Call::start(invite, flow, authorizer, session, timers, Instant::now(), &mut out));
-        self.carry_out(out).await;
+        out
     }
 
     pub(super) async fn reconnect(&mut self, page: String, auto_answer: bool) {
         let Some(web) = self.phone.as_ref().and_then(|phone| phone.web.as_ref()) else { return };
+        // The agent has answered already if the media was connecting.
+        let auto_answer = auto_answer || self.connecting.is_some();
+        if let Some(connecting) = &mut self.connecting {
+            connecting.forget_answer();
+        }
         let dial = DialPhone { page: Some(page), auto_answer, ..web.dial.clone() };
         self.dial_phone(dial, web.attempt.wrapping_add(1)).await;
     }
 
     /// Ends the current dialog in a task of its own, without events.
     async fn retire_dialog(&mut self) {
-        let (Some(mut call), Some(mut inbox), Some(phone)) =
+        let (Some(mut call), Some(mut inbox), Some(mut phone)) =
             (self.call.take(), self.inbox.take(), self.phone.take())
         else {
             return;
@@ -179,7 +260,9 @@ impl Leg {
             while !call.is_over() {
                 tokio::select! {
                     Some(letter) = inbox.recv() => {
-                        call.on_message(&letter.0, letter.1, Instant::now(), &mut out);
+                        if let Some(back) = phone.observe(&call, &letter) {
+                            call.on_message(&letter.0, back, Instant::now(), &mut out);
+                        }
                     }
                     () = at(call.deadline()) => call.on_time(Instant::now(), &mut out),
                 }
@@ -191,6 +274,9 @@ impl Leg {
 
     pub(super) async fn hang_up_phone(&mut self, why: HangUpWhy) {
         let (mut out, now) = (Vec::new(), Instant::now());
+        if let Some(devices) = &mut self.devices {
+            devices.hang_up();
+        }
         // A hang-up overtakes queued commands, but a transfer's result must precede the BYE.
         while let Ok(command) = self.commands.try_recv() {
             match (command, &mut self.call) {
@@ -216,6 +302,31 @@ impl Leg {
     pub(super) fn report_hold(&mut self, is_held: bool) {
         if self.phone.is_some() && std::mem::replace(&mut self.is_held, is_held) != is_held {
             self.report.deliver(if is_held { EventKind::Held } else { EventKind::Resumed });
+        }
+    }
+
+    /// A holding phone has sent no media `since` then, so it is asked whether it still has the call.
+    pub(super) fn on_silent_hold(&mut self, since: Instant, now: Instant, out: &mut Vec<Output>) {
+        self.silent_since = Some(since);
+        match &mut self.call {
+            // A WebPhone between two dialogs cannot be probed.
+            _ if self.is_reconnecting && now >= since + self.core.timers.probe() => {
+                self.report_gone(now);
+            }
+            Some(call) if !self.is_gone => call.probe(now, out),
+            _ => {}
+        }
+    }
+
+    /// A holding phone has gone. Reports it once.
+    pub(super) fn report_gone(&mut self, probed_at: Instant) {
+        if let Some(phone) = &self.phone
+            && !std::mem::replace(&mut self.is_gone, true)
+        {
+            self.core.registrar.on_timeout(&phone.id, phone.flow, probed_at);
+            let silent = self.silent_since.unwrap_or(probed_at).elapsed();
+            let silent_ms = u64::try_from(silent.as_millis()).unwrap_or(u64::MAX);
+            self.report.deliver(EventKind::MediaLost { silent_ms });
         }
     }
 

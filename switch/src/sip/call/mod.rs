@@ -41,7 +41,9 @@ use super::timers::Timers;
 use super::transaction::ClientTransaction;
 use crate::sdp::{Agreement, Session};
 use errands::Errands;
+use established::identity::Identity;
 use established::leaving::Leaving;
+use established::probe::Probe;
 use established::refreshing::{Refresh, Reinvite};
 use established::requests::AwaitedAck;
 pub(crate) use established::session_timer::MOST_RAISES;
@@ -76,6 +78,8 @@ pub(crate) struct Call {
     reinvite: Option<Reinvite>,
     errands: Errands,
     transfer: Option<established::transfer::Transfer>,
+    /// The P-Asserted-Identity to send after the answer.
+    next_identity: Option<String>,
     stage: Stage,
     reported: bool,
     /// The peer's Contact or route may not lead to it, so requests go to the trunk as well.
@@ -111,7 +115,10 @@ struct Talking {
     /// Absent: no session timer.
     clock: Option<Clock>,
     /// A refresh under way.
-    refresh: Option<Refresh>,
+    refresh: Option<Box<Refresh>>,
+    /// Waits to be sent with a refresh of its own.
+    identity: Option<Identity>,
+    probe: Option<Box<Probe>>,
 }
 
 /// What the peer sent us within the dialog.
@@ -179,12 +186,18 @@ impl Call {
             doubts_route: false,
             received: None,
             transfer: None,
+            next_identity: None,
         }
     }
 
     /// Nothing is left to be done, not even in the background.
     pub(crate) fn is_over(&self) -> bool {
         matches!(self.stage, Stage::Over) && self.errands.is_empty()
+    }
+
+    /// Whether our INVITE has had no response at all.
+    pub(crate) fn is_unanswered(&self) -> bool {
+        matches!(&self.stage, Stage::Inviting(inviting) if inviting.is_unanswered())
     }
 
     /// Whether a request is in the established dialog.
@@ -240,11 +253,11 @@ impl Call {
             Method::Bye => self.on_bye_response(message, status, now, out),
             Method::Prack => self.on_prack_response(message, status, now, out),
             Method::Update => self.on_refresh_response(message, status, now, out),
+            Method::Options => self.on_probe_response(message, status, out),
             Method::Notify if status >= 200 => self.errands.on_response(message),
             Method::Ack
             | Method::Refer
             | Method::Notify
-            | Method::Options
             | Method::Info
             | Method::Register
             | Method::Other => {}
@@ -375,10 +388,20 @@ impl Call {
         peer: PeerSide,
         agreement: Agreement,
         clock: Option<Clock>,
+        now: Instant,
         out: &mut Vec<Output>,
     ) {
         out.push(Output::Answered { dialog: Box::new(dialog.state().clone()), agreement });
-        self.stage = Stage::Talking(Talking { dialog, peer, agreement, clock, refresh: None });
+        self.stage = Stage::Talking(Talking {
+            dialog,
+            peer,
+            agreement,
+            clock,
+            refresh: None,
+            identity: None,
+            probe: None,
+        });
+        self.schedule_identity(now);
     }
 
     fn end(&mut self, termination: Termination, out: &mut Vec<Output>) {

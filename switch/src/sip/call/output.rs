@@ -1,6 +1,7 @@
 //! What the call machine asks its task to do.
 
 use std::net::SocketAddr;
+use std::time::Instant;
 
 use bytes::Bytes;
 use yunling_switch_contract::{DialogState, Termination, Transport};
@@ -74,6 +75,12 @@ pub(crate) enum Output {
     Key(char),
     /// A phone's REFER was accepted.
     Transfer(ReferTo),
+    /// A phone redirected the call to this user. [`Output::Ended`] comes next.
+    Forwarded(String),
+    /// A probe found that the peer has gone. The call stays up until it is hung up.
+    Gone {
+        probed_at: Instant,
+    },
     /// Somebody who is not the trunk asked for its password: to be counted.
     ForeignChallenge(SocketAddr),
     /// Audio ends now, the leg a little later.

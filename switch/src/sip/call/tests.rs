@@ -6,6 +6,7 @@
 mod acknowledging;
 mod challenges;
 mod early;
+mod phones;
 mod properties;
 mod refreshes;
 

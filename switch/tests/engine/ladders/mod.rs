@@ -6,6 +6,7 @@
 mod bridges;
 mod bursts;
 mod carrier;
+mod devices;
 mod dialogs;
 mod early;
 mod failures;

@@ -98,6 +98,7 @@ fn line(kind: &EventKind) -> String {
         EventKind::TransferRequested { target, replaces } => {
             format!("Transfer {target} {replaces:?}")
         }
+        EventKind::Forwarded { target } => format!("Forwarded {target}"),
         EventKind::EarlyAudioStopped => "EarlySilence".into(),
         EventKind::EarlyAudio => "EarlyAudio".into(),
         EventKind::MediaLost { .. } => "MediaLost".into(),

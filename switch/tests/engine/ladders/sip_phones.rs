@@ -27,6 +27,18 @@ pub(crate) fn dial(rig: &Rig, page: Option<&str>) {
     })));
 }
 
+/// A phone places a call, which is answered. Returns our tag.
+pub(crate) fn placed_by(rig: &Rig, phone: &mut UserAgent, sdp: &str) -> String {
+    phone.identify("1001@Acme");
+    phone.authenticate("INVITE", "secret", "", sdp);
+    let call = rig.incoming();
+    rig.accept(&call);
+    rig.answer();
+    phone.expect(200, "2 INVITE");
+    phone.send("ACK", 2, "", "");
+    call.dialog.local_tag
+}
+
 /// Calls a phone whose Via and Contact are unreachable.
 async fn ringing() -> (Rig, UserAgent, String) {
     let rig = Rig::start().await;
@@ -78,20 +90,99 @@ async fn media_latches_and_carries_our_digits() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn every_form_of_hold_is_reported() {
-    let (rig, mut phone, invite) = ringing().await;
-    phone.pick_up(&invite, SDP);
+    let (called, mut callee, invite) = ringing().await;
+    callee.pick_up(&invite, SDP);
+    let calling = Rig::start().await;
+    let mut caller = UserAgent::udp(&calling, "127.0.0.1");
+    placed_by(&calling, &mut caller, SDP);
     let holds = [
         format!("{SDP}a=sendonly\r\n"),
         format!("{SDP}a=inactive\r\n"),
         SDP.replace("127.0.0.1", "0.0.0.0"),
     ];
-    for (cseq, sdp) in (1..).zip(holds.iter().flat_map(|hold| [hold, hold, SDP])) {
-        phone.send("INVITE", cseq, "", sdp);
-        phone.expect(200, &format!("{cseq} INVITE"));
-        phone.send("ACK", cseq, "", "");
+    for (rig, mut phone) in [(called, callee), (calling, caller)] {
+        // The SDP of each re-INVITE and its ACK. The second resume has no offer.
+        let steps = holds.iter().flat_map(|hold| {
+            let hold = hold.as_str();
+            [(hold, ""), (hold, ""), (SDP, ""), (hold, ""), ("", hold), ("", SDP)]
+        });
+        for (cseq, (offer, answer)) in (3..).zip(steps) {
+            phone.send("INVITE", cseq, "", offer);
+            phone.expect(200, &format!("{cseq} INVITE"));
+            phone.send("ACK", cseq, "", answer);
+        }
+        rig.until_count("Resumed", 6).await;
+        assert_eq!(rig.lines()[1..], ["Held", "Resumed"].repeat(6));
     }
-    rig.until_count("Resumed", 3).await;
-    assert_eq!(rig.lines()[1..], ["Held", "Resumed"].repeat(3));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_forward_is_reported_before_the_end() {
+    let (rig, mut phone, invite) = ringing().await;
+    phone.respond(&invite, "302 Moved", "");
+    rig.until("Ended").await;
+    rig.assert_ladder(&["Forwarded hand", "Ended Rejected 302 \"Moved\""]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn both_lines_are_told_who_they_talk_to() {
+    let (mut rig, mut phone, invite) = ringing().await;
+    rig.send(Command::Identify { leg: rig.leg.clone(), user: "138".into() });
+    phone.pick_up(&invite, SDP);
+    rig.leg = LegId::new("CA2");
+    let mut line = UserAgent::tcp(&rig);
+    placed_by(&rig, &mut line, SDP);
+    rig.send(Command::Identify { leg: rig.leg.clone(), user: String::new() });
+    for (mut phone, user) in [(phone, "138"), (line, "anonymous")] {
+        let request = phone.recv("INVITE");
+        assert_eq!(header(&request, "P-Asserted-Identity"), format!("<sip:{user}@127.0.0.1>"));
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_second_line_may_replace_the_first_and_hang_up_before_the_result() {
+    let (mut rig, mut phone, invite) = ringing().await;
+    phone.pick_up(&invite, SDP);
+    rig.until("Answered").await;
+    let (first, dialog) = (std::mem::replace(&mut rig.leg, LegId::new("CA2")), rig.dialog());
+    let mut line = UserAgent::tcp(&rig);
+    placed_by(&rig, &mut line, SDP);
+    let replaces = format!("{}%3Bfrom-tag%3Dhand%3Bto-tag%3D{}", dialog.call_id, dialog.local_tag);
+    line.send("REFER", 3, &format!("Refer-To: <sip:138@Acme?Replaces={replaces}>\r\n"), "");
+    rig.until(&format!("Transfer 138 Some({first})")).await;
+    line.send("BYE", 4, "", "");
+    rig.until("Ended RemoteBye").await;
+    rig.send(Command::TransferResult { leg: rig.leg.clone(), code: 200 });
+    rig.leg = first;
+    rig.hang_up(HangUpWhy::Normal);
+    phone.confirm("BYE");
+    rig.until("Ended LocalBye").await;
+    assert_eq!(rig.lines().len(), 5, "{:?}", rig.lines());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_request_of_a_ringing_caller_is_told_to_end_the_dialog() {
+    let rig = Rig::start().await;
+    let mut caller = carrier(&rig);
+    caller.send("INVITE", 1, "", SDP);
+    rig.accept(&rig.incoming());
+    rig.send(Command::Ring { leg: rig.leg.clone() });
+    caller.expect(180, "1 INVITE");
+    let rows = [
+        ("INFO", 200),
+        ("OPTIONS", 200),
+        ("UPDATE", 200),
+        ("NOTIFY", 405),
+        ("MESSAGE", 405),
+        ("REFER", 405),
+        ("UNKNOWN", 501),
+    ];
+    for (cseq, (method, status)) in (2..).zip(rows) {
+        caller.send(method, cseq, "", "");
+        caller.expect(status, &format!("{cseq} {method}"));
+    }
+    rig.answer();
+    caller.expect(200, "1 INVITE");
 }
 
 #[tokio::test(flavor = "multi_thread")]

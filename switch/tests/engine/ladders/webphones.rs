@@ -56,14 +56,28 @@ impl Echo {
     /// Answers the next INVITE, without candidates.
     fn answer(page: &mut UserAgent) -> Self {
         let invite = page.recv("INVITE");
+        let (echo, sdp) = Self::new(&invite);
+        page.pick_up(&invite, &sdp);
+        echo
+    }
+
+    /// Returns its SDP answer too.
+    fn new(invite: &str) -> (Self, String) {
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
         socket.set_nonblocking(true).unwrap();
         let mut rtc =
             Rtc::builder().set_rtp_mode(true).enable_pcma(true, false).build(Instant::now());
         let offer = SdpOffer::from_sdp_string(invite.split_once("\r\n\r\n").unwrap().1).unwrap();
-        page.pick_up(&invite, &rtc.sdp_api().accept_offer(offer).unwrap().to_sdp_string());
+        let sdp = rtc.sdp_api().accept_offer(offer).unwrap().to_sdp_string();
         rtc.add_local_candidate(Candidate::host(socket.local_addr().unwrap(), "udp").unwrap());
-        Self(rtc, socket)
+        (Self(rtc, socket), sdp)
+    }
+
+    fn connect(&mut self, rig: &Rig) {
+        wait_for(|| {
+            self.run();
+            (rig.count("Answered").0 > 0).then_some(())
+        });
     }
 
     fn run(&mut self) {
@@ -140,7 +154,66 @@ async fn an_answered_leg_survives_its_socket_and_moves_between_pages() {
     drop(second);
     rig.hang_up(HangUpWhy::Normal);
     rig.until("Ended").await;
-    assert_eq!(rig.lines(), ["Answered PCMA 20", "Answered PCMA 20", "Ended LocalBye"]);
+    assert_eq!(rig.lines(), ["Answered PCMA 20", "Trying", "Answered PCMA 20", "Ended LocalBye"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_page_whose_media_never_connects_fails_however_often_it_reconnects() {
+    let mut config = super::rig::config();
+    config.timers.second = Duration::from_millis(200);
+    let rig = Rig::with(config).await;
+    let mut page = open(&rig, "a");
+    dial(&rig, Some("a"));
+    // The page answers every new dialog, until it gets a request that is not for a replaced one.
+    wait_for(|| {
+        let request = page.recv("");
+        if request.starts_with("INVITE") {
+            page.respond(&request, "200 OK", &Echo::new(&request).1);
+        } else if request.starts_with("ACK") {
+            std::thread::sleep(Duration::from_millis(200));
+            reconnect(&rig, "a");
+        }
+        (request.contains("cause=41") || rig.count("Ended").0 > 0).then_some(())
+    });
+    rig.until("Ended").await;
+    rig.assert_ladder(&["Trying", "Ended MediaFailed \"ICE and DTLS did not connect\""]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_bye_before_the_media_connects_ends_no_answered_call() {
+    let mut rig = Rig::start().await;
+    let mut page = open(&rig, "a");
+    dial(&rig, Some("a"));
+    Echo::answer(&mut page);
+    page.send("BYE", 1, "", "");
+    rig.until("Ended").await;
+    rig.leg = LegId::new("CA2");
+    dial(&rig, Some("a"));
+    Echo::answer(&mut page);
+    rig.hang_up(HangUpWhy::Normal);
+    page.confirm("BYE");
+    rig.until_count("Ended", 2).await;
+    assert_eq!(
+        rig.lines(),
+        ["Trying", "Ended MediaFailed", "Trying", "Ended CancelledAfterAnswer"]
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_silent_holding_page_is_probed() {
+    let mut config = super::rig::config();
+    config.rtp.silence = Duration::from_millis(300);
+    let rig = Rig::with(config).await;
+    let mut page = open(&rig, "a");
+    dial(&rig, Some("a"));
+    let invite = page.recv("INVITE");
+    let (mut echo, sdp) = Echo::new(&invite);
+    page.pick_up(&invite, &sdp.replace("a=sendrecv", "a=sendonly"));
+    echo.connect(&rig);
+    let probe = page.recv("OPTIONS");
+    page.respond(&probe, "481 Call Does Not Exist", "");
+    rig.until("MediaLost").await;
+    assert_eq!(rig.lines(), ["Trying", "Answered PCMA 20", "Held", "MediaLost"]);
 }
 
 #[tokio::test(flavor = "multi_thread")]

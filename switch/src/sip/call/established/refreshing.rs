@@ -7,6 +7,8 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 use yunling_switch_contract::{Refresher, Termination, TerminationKind};
 
+use super::identity::Identity;
+use super::probe::Probe;
 use super::requests::AwaitedAck;
 use super::session_timer::Clock;
 use crate::sdp::take_answer;
@@ -29,6 +31,8 @@ pub(in crate::sip::call) struct Refresh {
     resent: bool,
     tries: Tries,
     raises: u32,
+    /// Set if it was sent for this identity, and not for the session timer.
+    identity: Option<Identity>,
 }
 
 /// A re-INVITE of ours. Its final response is acknowledged however late it comes, and each time.
@@ -57,13 +61,16 @@ impl Talking {
             None => self.refresh_due(),
         };
         let over = self.clock.as_ref().map(Clock::over_at);
-        [ack, refresh, over].into_iter().flatten().min()
+        let probe = self.probe.as_deref().map(Probe::deadline);
+        [ack, refresh, over, probe].into_iter().flatten().min()
     }
 
     /// When a refresh is due that may be sent: no INVITE while one of the peer's is not acknowledged
     /// (RFC 3261 §14.1).
     fn refresh_due(&self) -> Option<Instant> {
-        let due = self.clock.as_ref()?.refresh_at()?;
+        let identity = self.identity.as_ref().map(|identity| identity.due_at);
+        let due =
+            self.clock.as_ref().and_then(Clock::refresh_at).into_iter().chain(identity).min()?;
         (self.peer.takes_update || self.peer.awaited_ack.is_none()).then_some(due)
     }
 
@@ -74,9 +81,10 @@ impl Talking {
 
     /// A refresh could not be sent. A repetition that fails is no worse than one that is lost.
     pub(in crate::sip::call) fn refresh_not_sent(&mut self, timers: &Timers, now: Instant) {
-        if self.refresh.as_ref().is_some_and(|refresh| !refresh.resent) {
-            self.refresh = None;
-            self.retry(timers, now);
+        match self.refresh.take_if(|refresh| !refresh.resent).map(|refresh| refresh.identity) {
+            Some(Some(identity)) => self.retry_identity(identity, now + timers.t2),
+            Some(None) => self.retry(timers, now),
+            None => {}
         }
     }
 
@@ -114,6 +122,7 @@ impl Call {
         let due = talking.refresh_due().is_some_and(|due| due <= now);
         match &mut talking.refresh {
             Some(refresh) => match refresh.transaction.on_time(&self.timers, now) {
+                Due::GaveUp if refresh.identity.is_some() => talking.refresh = None,
                 Due::GaveUp => {
                     self.expire(talking, None, "the session refresh got no response", now, out);
                     return None;
@@ -125,7 +134,10 @@ impl Call {
                 }
                 Due::Nothing => {}
             },
-            None if due => self.send_refresh(&mut talking, Tries::default(), 0, now, out),
+            None if due => {
+                let identity = talking.identity.take_if(|identity| identity.due_at <= now);
+                self.send_refresh(&mut talking, Tries::default(), 0, identity, now, out);
+            }
             None => {}
         }
         Some(talking)
@@ -136,10 +148,10 @@ impl Call {
         talking: &mut Talking,
         tries: Tries,
         raises: u32,
+        identity: Option<Identity>,
         now: Instant,
         out: &mut Vec<Output>,
     ) {
-        let (Some(terms), Some(clock)) = (&self.terms, &talking.clock) else { return };
         let method = if talking.peer.takes_update { Method::Update } else { Method::Invite };
         let dialog = &mut talking.dialog;
         let authorization = self.authorizer.headers(method.as_str(), dialog.request_uri());
@@ -147,9 +159,12 @@ impl Call {
             .next_request(method, &authorization)
             .header("Contact", self.invite.local.contact(&self.invite.user))
             .header("Allow", self.invite.allow())
-            .maybe("Supported", self.invite.supported());
-        for (name, value) in terms.headers_of_refresh(clock) {
-            request = request.header(name, value);
+            .maybe("Supported", self.invite.supported())
+            .maybe("P-Asserted-Identity", identity.as_ref().map(|identity| &identity.header));
+        if let (Some(terms), Some(clock)) = (&self.terms, &talking.clock) {
+            for (name, value) in terms.headers_of_refresh(clock) {
+                request = request.header(name, value);
+            }
         }
         let (cseq, hop) = (dialog.state().local_cseq, dialog.hop());
         let reliable = self.trunk.is_reliable();
@@ -171,7 +186,15 @@ impl Call {
             (request, begun)
         };
         self.send(request, hop, Purpose::Refresh, out);
-        talking.refresh = Some(Refresh { method, cseq, transaction, resent: false, tries, raises });
+        talking.refresh = Some(Box::new(Refresh {
+            method,
+            cseq,
+            transaction,
+            resent: false,
+            tries,
+            raises,
+            identity,
+        }));
     }
 
     /// A response to a re-INVITE of ours, known as such by its branch.
@@ -254,14 +277,17 @@ impl Call {
         let Stage::Talking(mut talking) = std::mem::replace(&mut self.stage, Stage::Over) else {
             return;
         };
-        if let Some(refresh) = talking.refresh.take() {
-            match status {
-                ..300 => self.take_refreshed(&mut talking, response, now, out),
-                408 | 481 => {
+        if let Some(mut refresh) = talking.refresh.take() {
+            match (status, refresh.identity.take()) {
+                (..300, _) => self.take_refreshed(&mut talking, response, now, out),
+                (_, Some(identity)) => {
+                    self.identity_failed(&mut talking, identity, response, status, now);
+                }
+                (408 | 481, None) => {
                     let why = "the peer did not recognise the call at the session refresh";
                     return self.expire(talking, Some(response), why, now, out);
                 }
-                _ => self.refresh_failed(&mut talking, refresh, response, status, now, out),
+                _ => self.refresh_failed(&mut talking, *refresh, response, status, now, out),
             }
         }
         self.stage = Stage::Talking(talking);
@@ -284,6 +310,10 @@ impl Call {
             && let Ok(mut agreement) = take_answer(sdp, &self.session)
         {
             let before = talking.agreement;
+            if self.invite.is_phone {
+                // Some phones answer `sendrecv` while they hold. Only their own request resumes.
+                agreement.send &= before.send;
+            }
             if agreement.telephone_event == before.telephone_event {
                 agreement.telephone_event_too = before.telephone_event_too;
             }
@@ -306,7 +336,7 @@ impl Call {
     ) {
         let Refresh { method, mut tries, raises, cseq, .. } = refresh;
         if self.authorizer.take(&mut tries, response, status).is_ok() {
-            return self.send_refresh(talking, tries, raises, now, out);
+            return self.send_refresh(talking, tries, raises, None, now, out);
         }
         match status {
             422 if raises < MOST_RAISES => {
@@ -315,7 +345,7 @@ impl Call {
                     _ => false,
                 };
                 if raised {
-                    return self.send_refresh(talking, tries, raises + 1, now, out);
+                    return self.send_refresh(talking, tries, raises + 1, None, now, out);
                 }
                 talking.retry(&self.timers, now);
             }
@@ -339,7 +369,7 @@ impl Call {
 
     /// 2.1 to 4 s in steps of 10 ms, as whoever made the Call-ID waits (RFC 3261 §14.1). Not the
     /// same each time, and not known to the peer: all that chance is wanted for.
-    fn glare_wait(&self, cseq: u32) -> Duration {
+    pub(super) fn glare_wait(&self, cseq: u32) -> Duration {
         let mixed = (self.invite.ids.session_id() ^ cseq).wrapping_mul(0x9E37_79B1) >> 16;
         // The other side waits up to 2 s.
         let steps = if self.received.is_some() { mixed % 201 } else { 210 + mixed % 191 };

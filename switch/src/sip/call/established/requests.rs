@@ -72,6 +72,7 @@ impl Call {
         out: &mut Vec<Output>,
     ) {
         let Some(mut talking) = self.session_on_time(talking, now, out) else { return };
+        self.probe_on_time(&mut talking, now, out);
         if self.resend_answer(&mut talking.peer, now, out) {
             self.stage = Stage::Talking(talking);
         } else {
@@ -162,6 +163,10 @@ impl Call {
         }
         peer.cseq = Some(request.cseq());
         peer.learn(request);
+        if let Stage::Talking(talking) = &mut self.stage {
+            // The request shows that the peer still has the call.
+            talking.probe = None;
+        }
         let unknown = options::unknown(request.headers("Require"), &KNOWN_OPTIONS);
         if let Some(unknown) = unknown.filter(|_| method != Method::Bye) {
             let refusal = self.response(request, 420, "Bad Extension");
@@ -178,24 +183,36 @@ impl Call {
                 );
             }
             Method::Invite | Method::Update => self.on_offer(request, method, back, now, out),
-            Method::Info => self.on_info(request, back, out),
-            Method::Options => {
-                let ok = self.response(request, 200, "OK").header("Allow", self.invite.allow());
-                self.reply(request, ok.header("Accept", "application/sdp").bare(), back, out);
-            }
             // No provisional response is unacknowledged after the answer (RFC 3262 §3).
             Method::Prack => self.no_such_call(request, method, back, out),
             Method::Refer if self.invite.is_phone => self.on_refer(request, back, now, out),
             Method::Ack
             | Method::Cancel
+            | Method::Info
+            | Method::Options
             | Method::Refer
             | Method::Notify
             | Method::Register
-            | Method::Other => {
-                let refusal = self.response(request, 405, "Method Not Allowed");
-                self.reply(request, refusal.header("Allow", self.invite.allow()).bare(), back, out);
-            }
+            | Method::Other => self.on_other_request(request, back, out),
         }
+    }
+
+    /// Replies to a request that does not change the session, in an early or a confirmed dialog.
+    /// The reply is never 481, which would end the dialog (RFC 5057 §5.1).
+    pub(in crate::sip::call) fn on_other_request(
+        &mut self,
+        request: &Message,
+        back: Target,
+        out: &mut Vec<Output>,
+    ) {
+        let response = match request.cseq_method() {
+            Method::Info => return self.on_info(request, back, out),
+            Method::Options => {
+                self.response(request, 200, "OK").header("Accept", "application/sdp")
+            }
+            _ => self.response(request, 405, "Method Not Allowed"),
+        };
+        self.reply(request, response.header("Allow", self.invite.allow()).bare(), back, out);
     }
 
     fn on_bye(&mut self, request: &Message, back: Target, out: &mut Vec<Output>) {
@@ -222,7 +239,7 @@ impl Call {
         }
     }
 
-    /// A request in a dialog that is not answered yet: only UPDATE has any business there.
+    /// A request in an early dialog of our INVITE.
     fn on_early_request(
         &mut self,
         request: &Message,
@@ -231,7 +248,10 @@ impl Call {
         out: &mut Vec<Output>,
     ) {
         let Stage::Inviting(inviting) = &mut self.stage else { return };
-        let early = inviting.branches.owner_of(request).filter(|_| method == Method::Update);
+        // A callee may not send BYE before it answers (RFC 3261 §15). The others match no transaction.
+        let is_allowed =
+            !matches!(method, Method::Bye | Method::Ack | Method::Cancel | Method::Prack);
+        let early = inviting.branches.owner_of(request).filter(|_| is_allowed);
         let Some(early) = early else { return self.no_such_call(request, method, back, out) };
         if early.peer.cseq.is_some_and(|last| request.cseq() <= last) {
             let refusal = self.response(request, 500, "Request Out Of Order").bare();
@@ -243,12 +263,15 @@ impl Call {
             let refusal = self.response(request, 420, "Bad Extension");
             return self.reply(request, refusal.header("Unsupported", unknown).bare(), back, out);
         }
+        if !matches!(method, Method::Invite | Method::Update) {
+            return self.on_other_request(request, back, out);
+        }
+        // Our INVITE (RFC 3261 §14.2) or its offer (RFC 3311 §5.2) is not answered yet.
+        if method == Method::Invite || (request.sdp().is_some() && !early.is_settled) {
+            let refusal = self.response(request, 491, "Request Pending").bare();
+            return self.reply(request, refusal, back, out);
+        }
         let (answer, heard) = match request.sdp() {
-            // RFC 3311 §5.2: our own offer is not answered yet.
-            Some(_) if !early.is_settled => {
-                let refusal = self.response(request, 491, "Request Pending").bare();
-                return self.reply(request, refusal, back, out);
-            }
             Some(offer) => match take_offer(offer, &mut self.session) {
                 Ok((agreement, answer)) => {
                     early.agreement = Some(agreement);

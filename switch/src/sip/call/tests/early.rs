@@ -274,3 +274,27 @@ fn nobody_is_heard_behind_our_cancel() {
     line.ring_from("b", None, 4000);
     assert_eq!(line.heard(), [0u16; 0]);
 }
+
+#[test]
+fn no_request_in_an_early_dialog_is_told_to_end_it() {
+    let mut line = Line::dial(Transport::Udp);
+    line.respond("INVITE", 183, "", SDP);
+    let isup = "Content-Type: application/isup\r\n";
+    let rows = [
+        ("INFO", "", "", 200),
+        ("INFO", isup, "x", 415),
+        ("OPTIONS", "", "", 200),
+        ("UPDATE", "", "", 200),
+        ("INVITE", "", "", 491),
+        ("NOTIFY", "", "", 405),
+        ("MESSAGE", "", "", 405),
+        ("REFER", "", "", 405),
+    ];
+    for (cseq, (method, headers, body, status)) in (1..).zip(rows) {
+        line.ask(method, cseq, headers, body);
+        let reply = line.sent("SIP/2.0").pop().unwrap();
+        assert!(reply.starts_with(&format!("SIP/2.0 {status} ")), "{reply}");
+    }
+    line.respond("INVITE", 200, "", SDP);
+    assert_eq!(line.answers(), 1);
+}

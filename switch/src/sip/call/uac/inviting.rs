@@ -283,7 +283,7 @@ impl Call {
                 }
                 let clock =
                     self.terms.as_ref().map(|terms| terms.agreed(response, &self.timers, now));
-                self.establish(dialog, peer, agreement, clock, out);
+                self.establish(dialog, peer, agreement, clock, now, out);
             }
             Err(why) => {
                 let mut termination = termination_of(TerminationKind::NoCommonMedia, response);
@@ -315,6 +315,7 @@ impl Call {
             (attempts.redirects, attempts.tries) = (attempts.redirects + 1, Tries::default());
             return self.send_invite(cseq + 1, attempts, now, out);
         }
+        out.extend(self.forward_target(response, status).map(Output::Forwarded));
         let why = match self.take_demand(&mut attempts, response, status) {
             Ok(()) => return self.send_invite(cseq + 1, attempts, now, out),
             Err(why) => why,

@@ -11,6 +11,12 @@ use crate::sip::stack::Target;
 const MAX_REDIRECTS: u8 = 3;
 
 impl Call {
+    /// The user that a phone forwards the call to. The platform routes it, so the host is ignored.
+    pub(super) fn forward_target(&self, response: &Message, status: u16) -> Option<String> {
+        let contact = response.contact().filter(|_| self.invite.is_phone && status < 400)?;
+        Some(user_of(contact)).filter(|user| !user.is_empty())
+    }
+
     /// The first Contact with the same number at another address of the trunk. Another number would
     /// bypass the gate, and another host would get to challenge the trunk's password.
     pub(super) fn redirect_target(

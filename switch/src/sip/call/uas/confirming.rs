@@ -57,7 +57,7 @@ impl Call {
             return self.leave(dialog, peer, bye.termination, bye.reason, now, out);
         }
         match ack.sdp().ok_or(Unusable::Missing).and_then(|sdp| take_answer(sdp, &self.session)) {
-            Ok(agreement) => self.establish(dialog, peer, agreement, clock, out),
+            Ok(agreement) => self.establish(dialog, peer, agreement, clock, now, out),
             Err(why) => {
                 let termination = Termination {
                     text: why.to_string(),

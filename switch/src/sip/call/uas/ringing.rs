@@ -138,6 +138,9 @@ impl Call {
             Method::Update | Method::Options | Method::Info if in_dialog => {
                 self.reply(request, self.accepted(request).bare(), back, out);
             }
+            Method::Refer | Method::Notify | Method::Register | Method::Other if in_dialog => {
+                self.on_other_request(request, back, out);
+            }
             _ => ringing.server.on_message(request, back, now, out),
         }
         self.advance(ringing, now, out);
@@ -265,7 +268,7 @@ impl Call {
         server.respond(ok, out);
         let clock = clock.map(|clock| session_timer::restarted(clock, &self.timers, now));
         match agreement {
-            Some(agreement) => self.establish(dialog, peer, agreement, clock, out),
+            Some(agreement) => self.establish(dialog, peer, agreement, clock, now, out),
             None => self.stage = Stage::Confirming(Confirming { dialog, peer, clock, bye: None }),
         }
     }

@@ -1,0 +1,159 @@
+//! SIP phones that go away, come back or move.
+
+use std::time::Duration;
+
+use yunling_switch_contract::HangUpWhy;
+
+use super::hand::SDP;
+use super::rig::{Rig, config, wait_for};
+use super::sip_phones::{dial, placed_by};
+use super::user_agent::UserAgent;
+
+fn registered(mut phone: UserAgent) -> UserAgent {
+    phone.register("1001@Acme", "secret", "", 200);
+    phone
+}
+
+fn udp(rig: &Rig) -> UserAgent {
+    registered(UserAgent::udp(rig, "127.0.0.1"))
+}
+
+/// For each binding, oldest first.
+fn reachable(rig: &Rig) -> Vec<bool> {
+    rig.events.bindings.lock().iter().map(|binding| binding.is_reachable).collect()
+}
+
+async fn impatient() -> Rig {
+    let mut config = config();
+    config.rtp.silence = Duration::from_millis(300);
+    Rig::with(config).await
+}
+
+fn hold(phone: &mut UserAgent) {
+    phone.send("INVITE", 5, "", &format!("{SDP}a=sendonly\r\n"));
+    phone.expect(200, "5 INVITE");
+    phone.send("ACK", 5, "", "");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_silent_device_is_passed_over_until_it_is_heard_again() {
+    let rig = Rig::start().await;
+    let (mut older, mut newer) = (udp(&rig), udp(&rig));
+    for count in 1..=2 {
+        dial(&rig, None);
+        let invite = older.recv("INVITE");
+        older.respond(&invite, "486 Busy Here", "");
+        older.recv("ACK");
+        rig.until_count("Ended", count).await;
+        assert_eq!(reachable(&rig), [true, false]);
+    }
+    let busy = "Ended Rejected 486 \"Busy Here\"";
+    rig.assert_ladder(&["Trying", busy, busy]);
+    newer.confirm("OPTIONS");
+    wait_for(|| (reachable(&rig) == [true, true]).then_some(()));
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_leg_ends_by_itself_after_the_last_device() {
+    let rig = Rig::start().await;
+    let (_older, mut newer) = (udp(&rig), udp(&rig));
+    dial(&rig, None);
+    newer.confirm("OPTIONS");
+    rig.until("Ended").await;
+    rig.assert_ladder(&["Trying", "Ended NoReply"]);
+    assert_eq!(reachable(&rig), [false, true], "the newer one answered its keep-alive");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_only_device_that_timed_out_returns_with_any_request() {
+    let rig = Rig::start().await;
+    let mut phone = udp(&rig);
+    dial(&rig, None);
+    phone.recv("INVITE");
+    rig.hang_up(HangUpWhy::NoReply);
+    rig.until("Ended NoReply").await;
+    assert_eq!(reachable(&rig), [false]);
+    dial(&rig, None);
+    rig.until("Ended Unreachable").await;
+    phone.new_call();
+    phone.send("OPTIONS", 1, "", "");
+    phone.expect(200, "1 OPTIONS");
+    assert_eq!(reachable(&rig), [true]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_call_goes_on_when_a_ringing_devices_connection_closes() {
+    let rig = Rig::start().await;
+    let (mut older, mut newer) = (udp(&rig), registered(UserAgent::tcp(&rig)));
+    dial(&rig, None);
+    let invite = newer.recv("INVITE");
+    newer.respond(&invite, "180 Ringing", "");
+    rig.until("Ringing").await;
+    drop(newer);
+    let invite = older.recv("INVITE");
+    older.pick_up(&invite, SDP);
+    rig.until("Answered").await;
+    assert_eq!(rig.lines(), ["Ringing 180", "Answered PCMA 20"]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keep_alives_find_an_idle_phone_that_has_gone_and_come_back() {
+    let mut config = config();
+    config.timers.second = Duration::from_millis(10);
+    let rig = Rig::with(config).await;
+    let mut phone = udp(&rig);
+    phone.confirm("OPTIONS");
+    wait_for(|| (reachable(&rig) == [false]).then_some(()));
+    wait_for(|| {
+        phone.confirm("OPTIONS");
+        (reachable(&rig) == [true]).then_some(())
+    });
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_dialog_follows_a_phone_to_its_new_port_but_not_to_another_device() {
+    let rig = impatient().await;
+    let mut phone = udp(&rig);
+    dial(&rig, None);
+    let invite = phone.recv("INVITE");
+    phone.pick_up(&invite, SDP);
+    hold(&mut phone);
+    let mut other = udp(&rig);
+    let copy = other.recv("OPTIONS");
+    other.respond(&copy, "481 Call Does Not Exist", "");
+    // The retransmission shows that the 481 did not count.
+    assert_eq!(other.recv("OPTIONS"), copy);
+    phone.confirm("OPTIONS");
+    phone.send("INFO", 6, "", "");
+    phone.expect(200, "6 INFO");
+    let mut moved = udp(&rig);
+    rig.hang_up(HangUpWhy::Normal);
+    moved.confirm("BYE");
+    rig.until("Ended LocalBye").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_silent_holding_phone_is_probed_until_it_has_gone() {
+    let rig = impatient().await;
+    let mut phone = udp(&rig);
+    dial(&rig, None);
+    let invite = phone.recv("INVITE");
+    phone.pick_up(&invite, &format!("{SDP}a=inactive\r\n"));
+    let first = phone.recv("OPTIONS");
+    phone.respond(&first, "405 Method Not Allowed", "");
+    let second = wait_for(|| Some(phone.recv("OPTIONS")).filter(|probe| *probe != first));
+    assert_eq!(rig.lines(), ["Answered PCMA 20", "Held"]);
+    phone.respond(&second, "481 Call Does Not Exist", "");
+    rig.until("MediaLost").await;
+    assert_eq!(reachable(&rig), [true]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_holding_caller_whose_connection_closes_has_gone() {
+    let rig = impatient().await;
+    let mut phone = UserAgent::tcp(&rig);
+    placed_by(&rig, &mut phone, &format!("{SDP}a=sendonly\r\n"));
+    drop(phone);
+    rig.until("MediaLost").await;
+    assert_eq!(rig.lines(), ["Answered PCMA 20", "Held", "MediaLost"]);
+}
