@@ -109,6 +109,7 @@ pub fn may_fail_over(termination: &Termination, facts: &LegFacts) -> bool {
         | EndKind::RemoteBye
         | EndKind::RemoteCancel
         | EndKind::NoCommonMedia
+        | EndKind::MediaFailed
         | EndKind::ConnectionLost
         | EndKind::SessionExpired
         | EndKind::Refused
@@ -132,6 +133,7 @@ fn fault_of(kind: EndKind, sip_code: Option<u16>) -> Fault {
     match (kind, sip_code) {
         (EndKind::NoRoom | EndKind::EngineFault, _) => Fault::Platform,
         (EndKind::Refused, _) => Fault::Client,
+        (EndKind::MediaFailed, _) => Fault::Callee,
         // RFC 3261 §21.4.24, §21.6: busy, away, unwilling; RFC 8197: unwanted
         (_, Some(480 | 486 | 487 | 600 | 603 | 607)) => Fault::Callee,
         // RFC 3261 §21.4.5, §21.4.11, §21.4.22, §21.6.3: no such number

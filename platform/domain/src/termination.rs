@@ -54,6 +54,8 @@ pub enum EndKind {
     EngineFault,
     /// An inbound caller gave up before the answer.
     RemoteCancel,
+    /// A WebPhone picked up, but its audio did not connect.
+    MediaFailed,
 }
 
 impl EndKind {
@@ -74,6 +76,7 @@ impl EndKind {
             Self::NoRoom => "no_room",
             Self::RemoteCancel => "remote_cancel",
             Self::EngineFault => "engine_fault",
+            Self::MediaFailed => "media_failed",
         }
     }
 }

@@ -327,6 +327,15 @@ impl Connection {
                 self.hub.attach(agent, &self.page, flag("hasAudio")?, flag("isHidden")?);
                 Ok(json!({}))
             }
+            "microphone" => {
+                let params = Params(&params);
+                if params.text("isAvailable", 8)?.is_none() {
+                    let problem = "expected 0 or 1";
+                    return Err(AppError::field(error_code::BAD_PARAMETER, "isAvailable", problem));
+                }
+                self.hub.set_microphone(agent, &self.page, params.flag("isAvailable")?);
+                Ok(json!({}))
+            }
             _ => {
                 let (operation, who) =
                     (Operation::parse(&op, Params(&params))?, format!("agent {}", agent.number));

@@ -1,4 +1,5 @@
 use std::fmt;
+use std::ops::Range;
 use std::sync::Arc;
 
 /// Samples a second of every prompt and codec here.
@@ -11,6 +12,8 @@ pub struct Prompt {
     name: Arc<str>,
     alaw: Arc<[u8]>,
     ulaw: Arc<[u8]>,
+    /// The samples that are played.
+    part: Range<usize>,
 }
 
 impl Prompt {
@@ -20,7 +23,15 @@ impl Prompt {
     /// If the two differ in length: they are the same samples.
     pub fn new(name: impl Into<Arc<str>>, alaw: Arc<[u8]>, ulaw: Arc<[u8]>) -> Self {
         assert_eq!(alaw.len(), ulaw.len(), "both laws encode the same samples");
-        Self { name: name.into(), alaw, ulaw }
+        Self { name: name.into(), part: 0..alaw.len(), alaw, ulaw }
+    }
+
+    /// The audio before and after an instant. Nothing is copied.
+    pub fn split_at_ms(&self, ms: u32) -> (Self, Self) {
+        let samples = ms as usize * (SAMPLE_RATE_HZ / 1_000) as usize;
+        let middle = (self.part.start + samples).min(self.part.end);
+        let part = |part| Self { part, ..self.clone() };
+        (part(self.part.start..middle), part(middle..self.part.end))
     }
 
     /// What the prompt is called in logs and timelines.
@@ -29,16 +40,16 @@ impl Prompt {
     }
 
     /// The encoded samples for a codec, one byte each.
-    pub fn samples(&self, codec: crate::Codec) -> &Arc<[u8]> {
+    pub fn samples(&self, codec: crate::Codec) -> &[u8] {
         match codec {
-            crate::Codec::Pcma => &self.alaw,
-            crate::Codec::Pcmu => &self.ulaw,
+            crate::Codec::Pcma => &self.alaw[self.part.clone()],
+            crate::Codec::Pcmu => &self.ulaw[self.part.clone()],
         }
     }
 
     /// Its length, rounded up.
     pub fn duration_ms(&self) -> u32 {
-        let samples = u32::try_from(self.alaw.len()).unwrap_or(u32::MAX);
+        let samples = u32::try_from(self.part.len()).unwrap_or(u32::MAX);
         samples.div_ceil(SAMPLE_RATE_HZ / 1_000)
     }
 }

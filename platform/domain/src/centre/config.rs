@@ -73,6 +73,16 @@ pub enum Destination {
     Number(Number),
 }
 
+impl Destination {
+    /// What an agent dials to reach it.
+    pub fn dialled(&self) -> String {
+        match self {
+            Self::Queue(name) | Self::Flow(name) | Self::Agent(name) => name.to_string(),
+            Self::Number(number) => number.to_string(),
+        }
+    }
+}
+
 /// Speech with its variables filled in.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Prompt {

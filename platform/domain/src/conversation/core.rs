@@ -198,6 +198,10 @@ impl Core {
         self.play(party, Segment::Prompt);
     }
 
+    pub(super) fn is_recording(&self) -> bool {
+        self.is_recording
+    }
+
     pub(super) fn stop_recording(&mut self) {
         if std::mem::take(&mut self.is_recording) {
             self.effects.put(Output::StopRecording);

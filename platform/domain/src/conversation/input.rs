@@ -109,4 +109,6 @@ pub enum Timer {
     MaxWait,
     /// An agent whose phone answered by itself has not accepted the call.
     Bridge(Party),
+    /// An agent whose call failed has heard the busy tone.
+    BusyTone,
 }

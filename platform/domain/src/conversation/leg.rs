@@ -349,6 +349,13 @@ impl Leg {
         matches!(self.stage, Stage::Ended { .. })
     }
 
+    /// Whether its peer went away without hanging up.
+    pub(super) fn is_lost(&self) -> bool {
+        let kind = self.outcome().map(|outcome| outcome.termination.kind);
+        self.hung_up == Some(HangUpWhy::MediaLost)
+            || matches!(kind, Some(EndKind::SessionExpired | EndKind::ConnectionLost))
+    }
+
     pub(super) fn was_answered(&self) -> bool {
         self.answered_at.is_some()
     }

@@ -74,6 +74,22 @@ impl Conversation {
         }
     }
 
+    /// The party that a contact-centre call's flow or queue acts on.
+    pub fn routed_party(&self) -> Party {
+        match &self.program {
+            Program::Centre(program) => program.routed(),
+            Program::Notice(_) | Program::ClickToCall(_) => Party::FIRST,
+        }
+    }
+
+    /// An agent's second line that is recorded in place of the customer, for a voicemail.
+    pub fn voicemail_line(&self) -> Option<Party> {
+        match &self.program {
+            Program::Centre(program) => program.voicemail_line(),
+            Program::Notice(_) | Program::ClickToCall(_) => None,
+        }
+    }
+
     fn new(program: Program) -> Self {
         Self { core: Core::default(), program, is_over: false }
     }

@@ -32,6 +32,9 @@ fn kind(kind: EndKind) -> Words {
         EndKind::CancelledAfterAnswer => ("取消时对方恰好接听", "answered during cancellation"),
         EndKind::LocalBye => ("由我方挂机", "hung up by the platform"),
         EndKind::RemoteBye => ("由对方挂机", "hung up by the remote party"),
+        EndKind::MediaFailed => {
+            ("浏览器的音频无法连通服务器", "the browser's audio did not reach the server")
+        }
         EndKind::NoCommonMedia => ("没有双方都支持的编码", "no common codec"),
         EndKind::Unreachable => ("无法连接线路", "trunk unreachable"),
         EndKind::ConnectionLost => ("与线路的连接中断", "trunk connection lost"),

@@ -260,6 +260,7 @@ impl Hub {
                     context.conversations.notify(account, &id, Message::Acd(notice))
                 }
                 acd::Effect::Dial(id) => outbound::dial(&context, account, state, id),
+                acd::Effect::CallBackServed(id) => self.drop_call_back(account, state, &id),
                 acd::Effect::Status(number, event) => {
                     let agent = AgentRef {
                         account: account.clone(),

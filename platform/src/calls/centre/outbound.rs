@@ -29,6 +29,11 @@ pub(super) struct Pending {
     is_dialling: bool,
 }
 
+/// Only a call-back is linked to its customer's other calls.
+fn ticket(call: &QueueCall) -> Ticket {
+    Ticket { caller: call.is_call_back.then(|| call.to.clone()), ..call.ticket.clone() }
+}
+
 impl AccountState {
     /// Removes the matching calls that are not being dialled, and returns their IDs.
     pub(super) fn withdraw_outbound(
@@ -64,7 +69,7 @@ impl AccountState {
             if !is_dialling && !self.routing.queues.contains_key(&call.ticket.queue) {
                 self.acd.add_outbound(
                     id,
-                    call.ticket.clone(),
+                    ticket(call),
                     Outbound { not_before: call.due_at, after: None },
                 );
             }
@@ -84,6 +89,30 @@ impl Hub {
         self.with(account, |state, _| self.queue_outbound(account, state, call, after));
     }
 
+    /// Whether a call-back from this queue to this customer is already promised.
+    pub(crate) fn has_call_back(&self, account: &AccountId, wanted: &QueueCall) -> bool {
+        self.with(account, |state, _| {
+            state.outbound.values().any(|Pending { call, is_dialling }| {
+                let has_try_left = !is_dialling || call.tries + 1 < CALL_BACK_TRIES;
+                call.is_call_back
+                    && has_try_left
+                    && (&call.to, &call.ticket.queue) == (&wanted.to, &wanted.ticket.queue)
+            })
+        })
+    }
+
+    /// Drops a call-back whose customer was served on a call of their own.
+    pub(super) fn drop_call_back(
+        &self,
+        account: &AccountId,
+        state: &mut AccountState,
+        id: &ConversationId,
+    ) {
+        if let Some(Pending { call, .. }) = state.outbound.remove(id) {
+            self.journal.add(account, Entry::QueueCallDone(call.id));
+        }
+    }
+
     pub(super) fn queue_outbound(
         &self,
         account: &AccountId,
@@ -96,11 +125,7 @@ impl Hub {
         }
         let id = if call.tries == 0 { call.id.clone() } else { super::start::mint(&self.app) };
         if !state.outbound.contains_key(&id) {
-            state.acd.add_outbound(
-                &id,
-                call.ticket.clone(),
-                Outbound { not_before: call.due_at, after },
-            );
+            state.acd.add_outbound(&id, ticket(&call), Outbound { not_before: call.due_at, after });
             state.outbound.insert(id, Pending { call, is_dialling: false });
         }
     }

@@ -13,7 +13,7 @@ use yunling_store::StoreError;
 use yunling_switch_contract as engine;
 use yunling_switch_contract::{Binding, LegId, PhoneId};
 
-use super::stream::Subscription;
+use super::stream::{Connection, Subscription};
 use crate::calls::Hub;
 use crate::calls::centre::journal::Entry;
 use crate::calls::centre::stream::Stream;
@@ -29,7 +29,7 @@ pub(crate) struct WebLeg {
 }
 
 impl Stream {
-    fn attached(&self) -> impl DoubleEndedIterator<Item = &str> {
+    fn attached(&self) -> impl Iterator<Item = &str> {
         self.connections
             .iter()
             .filter(|connection| connection.is_attached)
@@ -40,9 +40,15 @@ impl Stream {
         self.attached().next().is_some()
     }
 
+    /// The attached page that rings next: the newest that has a microphone, if any has.
+    fn best_page(&self) -> Option<&Connection> {
+        let attached = self.connections.iter().filter(|connection| connection.is_attached);
+        attached.max_by_key(|connection| connection.has_microphone)
+    }
+
     /// Chooses the page that a new leg rings.
     pub(crate) fn ring(&mut self, leg: &LegId, auto_answer: bool) -> String {
-        let page = self.attached().next_back().unwrap_or_default().to_owned();
+        let page = self.best_page().map(|best| best.page.clone()).unwrap_or_default();
         self.web_leg = Some(WebLeg { leg: leg.clone(), page: page.clone(), auto_answer });
         page
     }
@@ -93,18 +99,27 @@ impl Hub {
         });
     }
 
-    /// Moves a call whose page has gone, and tells the ACD whether any page is left.
+    pub(crate) fn set_microphone(&self, agent: &AgentRef, page: &str, is_available: bool) {
+        self.change_pages(agent, |stream| {
+            let connections = stream.connections.iter_mut().filter(|one| one.page == page);
+            connections.for_each(|connection| connection.has_microphone = is_available);
+        });
+    }
+
+    /// Moves a call whose page has gone, and tells the ACD whether any page can take calls.
     fn change_pages(&self, agent: &AgentRef, change: impl FnOnce(&mut Stream)) {
         self.with(&agent.account, |state, now| {
             let stream = self.stream(state, &agent.number);
             change(stream);
-            let newest = stream.attached().next_back().map(str::to_owned);
+            let has_microphone = stream.best_page().is_none_or(|best| best.has_microphone);
+            let newest = stream.best_page().map(|best| best.page.clone());
             if stream.web_leg.as_ref().is_some_and(|leg| !stream.has_page(&leg.page))
                 && let (Some(leg), Some(page)) = (&mut stream.web_leg, &newest)
             {
                 self.move_leg(leg, page);
             }
             state.acd.set_page_attached(&agent.number, newest.is_some(), now);
+            state.acd.set_microphone(&agent.number, has_microphone);
         });
     }
 
@@ -141,12 +156,14 @@ impl Hub {
         let account = AccountId::new(Arc::clone(&phone.account));
         self.with(&account, |state, now| {
             self.stream(state, &phone.user).access.registered = credentials;
-            if bindings.is_empty()
-                && !state.acd.agent(&phone.user).is_some_and(|view| view.is_sip_registered)
+            let stream = self.stream(state, &phone.user);
+            if !std::mem::replace(&mut stream.has_sip_bindings, !bindings.is_empty())
+                && bindings.is_empty()
             {
                 return;
             }
-            state.acd.set_sip_registered(&phone.user, !bindings.is_empty());
+            let is_reachable = bindings.iter().any(|binding| binding.is_reachable);
+            state.acd.set_sip_registered(&phone.user, is_reachable);
             if self.serves(state, &phone.user) {
                 let entry = Entry::Bindings(Arc::clone(&phone.user), json!(bindings), now);
                 self.journal.add(&account, entry);

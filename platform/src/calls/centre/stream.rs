@@ -62,6 +62,7 @@ enum Slot {
     Control,
     SideCall,
     Conference,
+    Parties,
     Hold,
     Mute,
     Supervise,
@@ -71,6 +72,7 @@ pub(super) struct Connection {
     id: u64,
     pub(super) page: String,
     pub(super) is_attached: bool,
+    pub(super) has_microphone: bool,
     events: Option<mpsc::Sender<Arc<Event>>>,
 }
 
@@ -102,6 +104,8 @@ pub(crate) struct Stream {
     /// Each page's SIP socket, oldest first. Cancelling a token closes its socket.
     sip_sockets: VecDeque<(String, CancellationToken)>,
     pub(super) access: PhoneAccess,
+    /// Whether a SIP phone is registered, reachable or not.
+    pub(super) has_sip_bindings: bool,
 }
 
 impl Stream {
@@ -137,12 +141,14 @@ impl Stream {
         let id = self.next_connection;
         match replaced {
             Some(index) => {
-                (self.connections[index].id, self.connections[index].events) = (id, Some(sender))
+                let replaced = &mut self.connections[index];
+                (replaced.id, replaced.events, replaced.has_microphone) = (id, Some(sender), true);
             }
             None => self.connections.push(Connection {
                 id,
                 page: page.to_owned(),
                 is_attached: false,
+                has_microphone: true,
                 events: Some(sender),
             }),
         }
@@ -276,6 +282,7 @@ impl Stream {
                 ("hold", Slot::Hold)
             }
             AgentEvent::Conference => ("conference", Slot::Conference),
+            AgentEvent::Parties(_) => ("parties", Slot::Parties),
             AgentEvent::Control => ("control", Slot::Control),
             AgentEvent::Mute(on) => {
                 data["isMuted"] = flag(on);

@@ -34,6 +34,7 @@ pub(crate) fn leg_input(kind: &engine::EventKind) -> Option<LegInput> {
         | engine::EventKind::Reaped { .. }
         | engine::EventKind::Held
         | engine::EventKind::Resumed
+        | engine::EventKind::Forwarded { .. }
         | engine::EventKind::TransferRequested { .. } => return None,
     })
 }
@@ -50,6 +51,7 @@ pub(crate) fn termination(ended: &engine::Termination) -> Termination {
             engine::TerminationKind::LocalBye => EndKind::LocalBye,
             engine::TerminationKind::RemoteBye => EndKind::RemoteBye,
             engine::TerminationKind::NoCommonMedia => EndKind::NoCommonMedia,
+            engine::TerminationKind::MediaFailed => EndKind::MediaFailed,
             engine::TerminationKind::Unreachable => EndKind::Unreachable,
             engine::TerminationKind::ConnectionLost => EndKind::ConnectionLost,
             engine::TerminationKind::SessionExpired => EndKind::SessionExpired,

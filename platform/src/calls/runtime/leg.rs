@@ -14,6 +14,7 @@ use yunling_store::attempts::NewAttempt;
 use yunling_switch_contract::{LegId, MediaFigures};
 
 use super::leg_writer::LegWriter;
+use super::music::Music;
 use crate::calls::centre::loops::Forward;
 use crate::calls::dispatch::admission::Permit;
 use crate::calls::dispatch::gate::Passed;
@@ -49,6 +50,10 @@ pub(super) struct Leg {
     pub(super) inbound_trunk: Option<Arc<Trunk>>,
     /// Whether an agent's phone is asked to answer by itself.
     pub(super) auto_answer: bool,
+    /// The agent whom its phone shows during a consultation.
+    pub(super) colleague: Option<Name>,
+    /// How far its music has played.
+    pub(super) music: Music,
     /// The agent whose PSTN phone this leg keeps busy, if the ACD did not choose it.
     pub(super) occupies: Option<Name>,
     pub(super) hears: Vec<LegId>,
@@ -102,6 +107,8 @@ impl Leg {
             span: Span::none(),
             inbound_trunk: None,
             auto_answer: false,
+            colleague: None,
+            music: Music::default(),
             occupies: None,
             hears: Vec::new(),
             forward: None,

@@ -10,6 +10,7 @@ mod interrupted;
 mod invitation;
 mod leg;
 mod leg_writer;
+mod music;
 mod pending_prompts;
 mod playback;
 mod program;

@@ -82,6 +82,8 @@ impl Task<'_> {
 
     pub(super) async fn stop_play(&mut self, party: Party, play: u32) {
         self.pending_prompts.cancel(party);
+        let now = self.anchor.now();
+        self.leg_mut(party).music.pause(now);
         let leg = self.leg(party).id.clone();
         self.engine.direct(Command::StopPlay { leg, play: PlayId(play) }).await;
     }
@@ -132,6 +134,14 @@ impl Task<'_> {
                 pieces.iter().map(item).collect()
             }
         };
+        let music = &mut self.leg_mut(party).music;
+        match (what, &items[..]) {
+            (Segment::QueueMusic | Segment::HoldMusic, [PlayItem::Prompt(prompt)]) => {
+                items = music.resume(prompt, at)
+            }
+            _ if mode != PlayMode::Over => music.pause(at),
+            _ => {}
+        }
         let answered_at = self.leg_mut(party).answered_at.take().filter(|_| !what.repeats());
         if let ms @ 1.. = self.silence_left_ms(party, answered_at, app.settings().speech.lead_in_ms)
         {

@@ -137,7 +137,8 @@ impl Task<'_> {
             let legs = self.legs.iter().filter(|leg| leg.place != LegPlace::Over);
             legs.filter(|leg| side(leg.role)).map(|leg| leg.id.clone()).collect()
         };
-        let (left, right) = match self.centre.as_ref().map(|_| self.leg(self.customer_party())) {
+        let recorded = self.machine.voicemail_line().unwrap_or(self.customer_party());
+        let (left, right) = match self.centre.as_ref().map(|_| self.leg(recorded)) {
             // What the customer says and hears, and so no consultation, whisper or muted agent.
             Some(customer) if customer.role == Role::Caller => {
                 (vec![customer.id.clone()], customer.hears.clone())

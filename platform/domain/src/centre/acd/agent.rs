@@ -13,6 +13,12 @@ const RETRY_MS: i64 = 5_000;
 const OFF_DUTY_SKIP_MS: i64 = 60_000;
 const UNREACHABLE_MS: i64 = 10_000;
 
+// The causes of the platform's own pauses.
+const MISSED: &str = "missed";
+const UNREACHABLE: &str = "unreachable";
+const NO_AUDIO: &str = "no_audio";
+const NO_MICROPHONE: &str = "no_microphone";
+
 #[derive(Debug)]
 pub(super) struct AgentState {
     pub(super) config: Arc<Agent>,
@@ -22,6 +28,9 @@ pub(super) struct AgentState {
     /// An outbound entry whose customer is being dialled. It blocks only routing.
     pub(super) held_for: Option<ConversationId>,
     pub(super) is_sip_registered: bool,
+    /// Set while the agent is signed in on a SIP phone that is not registered.
+    pub(super) no_sip_since: Option<Micros>,
+    pub(super) has_microphone: bool,
     /// Absent while a WebPhone page is attached.
     pub(super) no_page_since: Option<Micros>,
     pub(super) idle_since: Micros,
@@ -51,6 +60,8 @@ impl AgentState {
             calls: Vec::new(),
             held_for: None,
             is_sip_registered: false,
+            no_sip_since: None,
+            has_microphone: true,
             no_page_since: Some(now),
             idle_since: now,
             calls_today: 0,
@@ -68,11 +79,20 @@ impl AgentState {
         self.sign_in.is_some() || self.config.reached_off_duty
     }
 
+    /// Whether a caller may expect this agent to answer, now or after a break.
+    pub(super) fn can_serve(&self, now: Micros) -> bool {
+        let Some(SignIn { phone, pause, .. }) = &self.sign_in else { return self.is_on_duty() };
+        let is_reloading = *phone == PhoneType::Browser
+            && self.no_page_since.is_some_and(|since| now.ms_since(since) < UNREACHABLE_MS);
+        !matches!(pause.as_deref(), Some(MISSED | UNREACHABLE | NO_AUDIO | NO_MICROPHONE))
+            && (self.has(*phone) || is_reloading || self.is_talking)
+    }
+
     fn has(&self, phone: PhoneType) -> bool {
         match phone {
             PhoneType::Sip => self.is_sip_registered,
             PhoneType::Pstn => self.config.pstn_number.is_some(),
-            PhoneType::Browser => self.no_page_since.is_none(),
+            PhoneType::Browser => self.no_page_since.is_none() && self.has_microphone,
         }
     }
 
@@ -145,6 +165,10 @@ impl AgentState {
         let skip_ms = match how {
             Release::Withdrawn => 0,
             Release::Unavailable | Release::NoChannel => RETRY_MS,
+            Release::NoAudio => {
+                self.pause(NO_AUDIO, effects);
+                0
+            }
             Release::Missed { queue } => self.miss(
                 routing.queues.get(queue).map_or(1, |queue| queue.pause_after_missed),
                 effects,
@@ -180,7 +204,7 @@ impl AgentState {
             return RETRY_MS;
         }
         self.missed = 0;
-        self.pause("missed", effects);
+        self.pause(MISSED, effects);
         if self.sign_in.is_some() { 0 } else { OFF_DUTY_SKIP_MS }
     }
 
@@ -216,7 +240,7 @@ impl AgentState {
                 if next == self.sign_in {
                     return Ok(());
                 }
-                self.skip_until = None;
+                (self.skip_until, self.no_sip_since) = (None, None);
                 ("login", next)
             }
             (StatusChange::Logout, None) => return Ok(()),
@@ -225,6 +249,11 @@ impl AgentState {
             (StatusChange::Logout, _) => {
                 self.emit("logout", None, effects);
                 ("logout", None)
+            }
+            (StatusChange::Ready, Some(SignIn { phone: PhoneType::Browser, .. }))
+                if !self.has_microphone =>
+            {
+                return Err(Refused::NoPhone);
             }
             (StatusChange::Ready, Some(current)) => {
                 ("ready", Some(SignIn { pause: None, ..current }))
@@ -263,13 +292,36 @@ impl AgentState {
         if self.wrap_up.as_ref().is_some_and(|wrap_up| wrap_up.until <= now) {
             self.finish_wrap_up(now, effects);
         }
-        if self.sign_in.as_ref().is_some_and(|sign_in| sign_in.phone == PhoneType::Browser)
-            && self.activity() == Activity::Ready
-            && self.no_page_since.is_some_and(|since| now.ms_since(since) >= UNREACHABLE_MS)
-        {
-            self.pause("unreachable", effects);
-        }
+        self.watch_phone(now, effects);
         self.store(now, effects);
+    }
+
+    /// Pauses an agent whose phone cannot take calls, and ends that pause when a SIP phone or a
+    /// microphone is back. A page that is back does not show that its agent is.
+    fn watch_phone(&mut self, now: Micros, effects: &mut Vec<Effect>) {
+        let phone = self.sign_in.as_ref().map(|sign_in| sign_in.phone);
+        let lacks_sip = phone == Some(PhoneType::Sip) && !self.is_sip_registered;
+        self.no_sip_since = lacks_sip.then(|| self.no_sip_since.unwrap_or(now));
+        let (phone, gone_since, recoverable) = match phone {
+            Some(phone @ PhoneType::Sip) => (phone, self.no_sip_since, UNREACHABLE),
+            Some(phone @ PhoneType::Browser) => (phone, self.no_page_since, NO_MICROPHONE),
+            Some(PhoneType::Pstn) | None => return,
+        };
+        if self.has(phone) {
+            let pause = self.sign_in.as_mut().map(|sign_in| &mut sign_in.pause);
+            if pause.is_some_and(|pause| pause.take_if(|cause| cause == recoverable).is_some()) {
+                self.idle_since = now;
+                self.emit("ready", None, effects);
+            }
+        } else if self.activity() == Activity::Ready {
+            match gone_since {
+                None => self.pause(NO_MICROPHONE, effects),
+                Some(since) if now.ms_since(since) >= UNREACHABLE_MS => {
+                    self.pause(UNREACHABLE, effects)
+                }
+                Some(_) => {}
+            }
+        }
     }
 
     /// Signed-off agents have no status events.

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::centre::{Agent, Name, PhoneType, Queue, Skills, Strategy};
-use crate::{ApplicationId, ConversationId, Micros};
+use crate::{ApplicationId, ConversationId, Micros, Number};
 
 /// What a conversation asks of the ACD.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,7 +35,7 @@ pub enum Request {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ticket {
     pub queue: Name,
-    /// Numbers the conversation's queue visits, so that a late notice is recognised.
+    /// Numbers the conversation's waits, so that a late notice is recognised.
     pub visit: u16,
     pub application: ApplicationId,
     /// 1 to 10, or [`Ticket::BACKGROUND`].
@@ -46,6 +46,9 @@ pub struct Ticket {
     pub last_agent: Option<Name>,
     /// The agent who transferred the call here, and is offered it last.
     pub transferred_by: Option<Name>,
+    /// The number of a caller or of a call-back, which links the two.
+    #[serde(skip)]
+    pub caller: Option<Number>,
 }
 
 impl Ticket {
@@ -63,6 +66,7 @@ impl Ticket {
             entered_at,
             last_agent: None,
             transferred_by: None,
+            caller: None,
         }
     }
 }
@@ -71,7 +75,7 @@ impl Ticket {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outbound {
     pub not_before: Micros,
-    /// The call in which the call-back was requested, which must end first.
+    /// The customer's own call, which must end first.
     pub after: Option<ConversationId>,
 }
 
@@ -82,6 +86,8 @@ pub enum Release {
     Withdrawn,
     /// The phone was busy or unreachable, or hung up before the bridge.
     Unavailable,
+    /// The WebPhone picked up, but its audio did not connect.
+    NoAudio,
     /// No trunk had a free channel, so no PSTN phone is tried for a while.
     NoChannel,
     /// The agent rejected a queue's call or let it ring.
@@ -174,6 +180,8 @@ pub enum Effect {
     Notify(ConversationId, Notice),
     /// An agent is reserved for this outbound entry: dial the customer.
     Dial(ConversationId),
+    /// This call-back's customer has called again and was answered. Do not dial it again.
+    CallBackServed(ConversationId),
     Status(Name, StatusEvent),
     /// Store the agent's state and start a period in their history.
     Changed {

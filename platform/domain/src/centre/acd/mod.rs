@@ -96,11 +96,11 @@ impl Acd {
     /// Restores an agent's stored state after a restart.
     pub fn restore(&mut self, number: &str, sign_in: Option<SignIn>, calls_today: u32) {
         self.with_agent(number, |agent, _| {
-            (agent.sign_in, agent.calls_today) = (sign_in, calls_today)
+            (agent.sign_in, agent.calls_today, agent.no_sip_since) = (sign_in, calls_today, None)
         });
     }
 
-    /// Notes whether an agent's SIP phone is registered.
+    /// Notes whether an agent's SIP phone is registered and reachable.
     pub fn set_sip_registered(&mut self, number: &str, is_registered: bool) {
         self.with_agent(number, |agent, _| agent.is_sip_registered = is_registered);
     }
@@ -110,6 +110,11 @@ impl Acd {
         self.with_agent(number, |agent, _| {
             agent.no_page_since = (!is_attached).then(|| agent.no_page_since.unwrap_or(now))
         });
+    }
+
+    /// Notes whether an agent's WebPhone has a microphone.
+    pub fn set_microphone(&mut self, number: &str, has_microphone: bool) {
+        self.with_agent(number, |agent, _| agent.has_microphone = has_microphone);
     }
 
     /// Signs an agent in or out, or pauses or readies them.
@@ -140,9 +145,13 @@ impl Acd {
     }
 
     /// Queues a customer to be dialled when an agent is free.
-    pub fn add_outbound(&mut self, id: &ConversationId, ticket: Ticket, outbound: Outbound) {
+    pub fn add_outbound(&mut self, id: &ConversationId, ticket: Ticket, mut outbound: Outbound) {
         if let Some(queue) = self.queues.iter_mut().find(|queue| queue.config.name == ticket.queue)
         {
+            if ticket.caller.is_some() && outbound.after.is_none() {
+                let on_line = queue.callers().find(|entry| entry.ticket.caller == ticket.caller);
+                outbound.after = on_line.map(|entry| entry.id.clone());
+            }
             queue.insert(id, ticket, Some(outbound));
         }
     }
@@ -162,12 +171,18 @@ impl Acd {
                 let entry = queue.entries.remove(index)?;
                 if is_answered {
                     queue.note_wait(now.ms_since(entry.since));
+                    let served: Vec<_> =
+                        queue.call_backs(&entry.ticket).map(|entry| entry.id.clone()).collect();
+                    queue
+                        .entries
+                        .retain(|one| !one.offered.is_empty() || !served.contains(&one.id));
+                    self.effects.extend(served.into_iter().map(Effect::CallBackServed));
                 }
             }
             Request::Position => {
                 let (queue, index) = self.find(id)?;
                 return Some(Notice::Position {
-                    position: index + 1,
+                    position: queue.people_before(index) + 1,
                     wait_min: queue.wait_min(now.ms_since(queue.entries[index].since)),
                 });
             }
@@ -233,7 +248,7 @@ impl Acd {
         })
     }
 
-    fn enqueue(&mut self, id: &ConversationId, ticket: Ticket, now: Micros) {
+    fn enqueue(&mut self, id: &ConversationId, mut ticket: Ticket, now: Micros) {
         self.request(id, Request::Leave { is_answered: false }, now);
         let held = self
             .agents
@@ -244,6 +259,12 @@ impl Acd {
             return self.effects.push(divert(id, &ticket, Exit::Closed));
         };
         let queue = &mut self.queues[index];
+        // A caller who was promised a call-back waits in its place, and is not dialled meanwhile.
+        for promised in queue.call_backs(&ticket.clone()) {
+            ticket.entered_at = ticket.entered_at.min(promised.ticket.entered_at);
+            ticket.priority = ticket.priority.max(promised.ticket.priority);
+            promised.outbound.iter_mut().for_each(|outbound| outbound.after = Some(id.clone()));
+        }
         let entry = queue.insert(id, ticket, None);
         queue.entries[entry].since = now;
         // A caller whom a free agent can take does not have to wait.
@@ -271,7 +292,7 @@ impl Acd {
         self.start_day(now);
         self.agents.iter_mut().for_each(|agent| agent.tick(now, &mut self.effects));
         for queue in self.queues.iter_mut().filter(|queue| queue.config.when_nobody.is_some()) {
-            if !queue.members.iter().any(|(index, _)| self.agents[*index].is_on_duty()) {
+            if !queue.members.iter().any(|(index, _)| self.agents[*index].can_serve(now)) {
                 self.effects.extend(
                     queue.callers().map(|entry| divert(&entry.id, &entry.ticket, Exit::Nobody)),
                 );
@@ -345,7 +366,7 @@ impl Acd {
                     .map(|entry| now.ms_since(entry.since))
                     .max()
                     .unwrap_or(0),
-                to_dial: queue.entries.len() - waiting,
+                to_dial: queue.people_before(queue.entries.len()) - waiting,
                 on_duty: count(AgentState::is_on_duty),
                 free: count(AgentState::is_free),
             }

@@ -1,7 +1,7 @@
 //! One queue: the order of its callers, and the choice of agents for the first that can be served.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::sync::Arc;
 
 use super::agent::AgentState;
@@ -70,6 +70,25 @@ impl QueueState {
         self.entries
             .insert(index, Entry { id, since, ticket, outbound, offered: Vec::new(), tried });
         index
+    }
+
+    /// The call-backs that were promised to a caller.
+    pub(super) fn call_backs(&mut self, ticket: &Ticket) -> impl Iterator<Item = &mut Entry> {
+        self.entries.iter_mut().filter(|entry| {
+            entry.outbound.is_some()
+                && ticket.caller.is_some()
+                && entry.ticket.caller == ticket.caller
+        })
+    }
+
+    /// A caller who also has a call-back counts once.
+    pub(super) fn people_before(&self, index: usize) -> usize {
+        let on_line: HashSet<&ConversationId> = self.callers().map(|entry| &entry.id).collect();
+        let is_duplicate = |entry: &Entry| {
+            let own_call = entry.outbound.as_ref().and_then(|outbound| outbound.after.as_ref());
+            own_call.is_some_and(|id| on_line.contains(id))
+        };
+        self.entries.iter().take(index).filter(|entry| !is_duplicate(entry)).count()
     }
 
     /// The callers who are on the line.

@@ -3,16 +3,15 @@
 use std::sync::Arc;
 
 use super::members::{Member, Part};
-use super::{AgentEvent, Centre, Command, Effect, LegInfo, LegRole, Stage, Target};
+use super::{AgentEvent, Centre, Command, Effect, LegRole, Stage};
 use crate::centre::acd::{Assignment, Release, Request};
 use crate::centre::operation::{CallControl, Refused, Supervision};
-use crate::centre::{Destination, Name, PhoneType};
+use crate::centre::{Destination, Name};
+use crate::conversation::HangUpWhy;
 use crate::conversation::core::Core;
 use crate::conversation::leg::LegEvent;
-use crate::conversation::{HangUpWhy, Party};
 use crate::event::EventBody;
 
-const CONSULTED: Part = Part::Consulted { is_in_conference: false };
 const MAX_MEMBERS: usize = 8;
 
 impl Centre {
@@ -25,23 +24,7 @@ impl Centre {
             }
             (_, None) => Err(Refused::NoCall),
             (Command::Control(control), Some(member)) => self.control(&member, control, core),
-            (
-                Command::SecondLine(to @ (Destination::Agent(_) | Destination::Number(_))),
-                Some(member),
-            ) if self.may_redirect(&member, core) && self.is_held => {
-                let info = LegInfo {
-                    role: LegRole::Offered,
-                    endpoint: PhoneType::Sip,
-                    is_inbound: true,
-                    agent: member.agent(),
-                    queue: None,
-                };
-                let line = self.add_leg(Target::Incoming, info, None, core);
-                self.members.push(Member::new(line, Part::SecondLine, None));
-                core.put(Effect::Answer(line));
-                self.control(&member, CallControl::Consult(to), core)
-            }
-            (Command::SecondLine(_), Some(_)) => Err(Refused::CallState),
+            (Command::SecondLine(to), Some(member)) => self.open_second_line(&member, to, core),
         };
         // A command that needs an agent is answered once the ACD has replied.
         self.owes_reply = self.reserving.as_ref().is_some_and(|part| *part != Part::Offered);
@@ -57,7 +40,8 @@ impl Centre {
         {
             core.put(Effect::Acd(Request::Release(Arc::clone(&agent.number), Release::Withdrawn)));
         }
-        if std::mem::take(&mut self.owes_reply) {
+        let is_command = std::mem::take(&mut self.owes_reply);
+        if is_command {
             core.put(Effect::Reply(
                 assignment.as_ref().map(drop).ok_or(Refused::TargetUnavailable),
             ));
@@ -66,21 +50,20 @@ impl Centre {
             Some(assignment) => self.add_agent(assignment, part, core),
             None if part == Part::Offered => self.fall_back(core),
             None if matches!(part, Part::Supervisor { .. }) => {}
-            None => {
-                self.finish_refer(480, core);
-                self.remove_all(|member| member.part == Part::SecondLine, HangUpWhy::Normal, core);
-            }
+            // A refused command changes nothing.
+            None => self.after_side_call(false, is_command, core),
         }
     }
 
-    fn may_redirect(&self, member: &Member, core: &Core) -> bool {
+    pub(super) fn may_redirect(&self, member: &Member, core: &Core) -> bool {
         member.part == Part::Owner
             && member.is_bridged
             && self.second().is_none()
+            && self.second_line().is_none()
             && core.spare_legs() >= 2
     }
 
-    fn control(
+    pub(super) fn control(
         &mut self,
         member: &Member,
         control: CallControl,
@@ -90,15 +73,18 @@ impl Centre {
         let is_owner = member.part == Part::Owner && member.is_bridged;
         let second =
             self.second().filter(|_| is_owner).map(|second| (second.party, second.part.clone()));
+        let routed_line = self.routed_line().filter(|_| is_owner);
         match (control, second) {
             (CallControl::HangUp, _) => self.leave(party, HangUpWhy::Requested, core),
             (CallControl::Bridge, _) if member.awaits_bridge && core.is_up(party) => {
                 self.accept_offer(party, core)
             }
-            (
-                CallControl::Hold(on),
-                None | Some((_, Part::Consulted { is_in_conference: true })),
-            ) if is_owner && on != self.is_held => self.hold(on, core),
+            // Only the phone can end its own hold.
+            (CallControl::Hold(on), None | Some((_, Part::IN_CONFERENCE)))
+                if is_owner && on != self.is_on_hold() && (on || self.is_held) =>
+            {
+                self.hold(on, core)
+            }
             (CallControl::Mute(on), _) if core.is_up(party) && on != member.is_muted => {
                 self.member(party).into_iter().for_each(|member| member.is_muted = on);
                 member.notify(AgentEvent::Mute(on), core);
@@ -112,41 +98,48 @@ impl Centre {
             (CallControl::Transfer(to @ (Destination::Queue(_) | Destination::Flow(_))), _)
                 if self.may_redirect(member, core) =>
             {
-                self.finish_refer(200, core);
-                self.transferred_by = member.agent();
-                self.release_customer(core);
-                self.go(to, None, core);
+                self.transfer_to_routing(to, core)
             }
             (CallControl::Transfer(to), _) if self.may_redirect(member, core) => {
+                self.hops = 0;
                 self.call(to, Part::Transfer, core)
             }
-            (CallControl::Consult(to), None) if is_owner && core.spare_legs() > 0 => {
-                self.call(to, CONSULTED, core)
+            (CallControl::Consult(to), None)
+                if is_owner && self.second_line().is_none() && core.spare_legs() > 0 =>
+            {
+                self.hops = 0;
+                self.call(to, Part::CONSULTED, core)
+            }
+            (CallControl::ConsultCancel, None) if routed_line.is_some() => {
+                self.end_second_line(HangUpWhy::Requested, core)
             }
             (CallControl::ConsultCancel, Some((second, _))) => {
                 self.leave(second, HangUpWhy::Requested, core)
             }
-            (CallControl::ConsultComplete, Some((_, Part::Consulted { .. }))) => {
+            (CallControl::ConsultComplete, second)
+                if routed_line.is_some() || matches!(second, Some((_, Part::Consulted { .. }))) =>
+            {
                 self.finish_refer(200, core);
-                self.leave(party, HangUpWhy::Normal, core);
+                self.complete_consultation(party, core);
             }
             (CallControl::Conference, Some((second, part)))
-                if part == CONSULTED && core.is_up(second) =>
+                if part == Part::CONSULTED && core.is_up(second) =>
             {
                 self.member(second)
                     .into_iter()
-                    .for_each(|second| second.part = Part::Consulted { is_in_conference: true });
+                    .for_each(|second| second.part = Part::IN_CONFERENCE);
                 self.change_leg(second, core, |leg| leg.role = LegRole::Handler);
                 self.hold(false, core);
                 member.notify(AgentEvent::Conference, core);
             }
             // An agent who has called a flow or a queue presses its keys.
             (CallControl::SendDtmf(digits), _)
-                if member.part == Part::Caller && self.takes_keys() =>
+                if (party == self.routed() || routed_line.is_some()) && self.takes_keys() =>
             {
+                let routed = self.routed();
                 for key in digits.chars() {
                     if self.takes_keys() && !core.is_ending() {
-                        self.on_customer(party, LegEvent::Dtmf(key), core);
+                        self.on_routed(routed, LegEvent::Dtmf(key), core);
                     }
                 }
             }
@@ -167,11 +160,18 @@ impl Centre {
     }
 
     pub(super) fn hold(&mut self, on: bool, core: &mut Core) {
-        if std::mem::replace(&mut self.is_held, on) != on
-            && let Some(owner) = self.owner()
-        {
-            owner.notify(AgentEvent::Hold(on), core);
+        self.is_held = on;
+        self.report_hold(core);
+    }
+
+    /// Releases the customer's agents, and sends the customer to a flow or queue.
+    pub(super) fn transfer_to_routing(&mut self, to: Destination, core: &mut Core) {
+        self.finish_refer(200, core);
+        if let Some(owner) = self.owner() {
+            self.transferred_by = owner.agent();
         }
+        self.release_customer(core);
+        self.go(to, None, core);
     }
 
     fn supervise(
@@ -208,31 +208,5 @@ impl Centre {
             action: mode.name().to_owned(),
         });
         Ok(())
-    }
-
-    pub(super) fn on_refer(&mut self, party: Party, control: Option<CallControl>, core: &mut Core) {
-        // A party on a trunk must not place calls at the account's cost.
-        let is_phone =
-            self.legs.get(usize::from(party.0)).is_some_and(|leg| leg.endpoint != PhoneType::Pstn);
-        let is_owners = is_phone
-            && self
-                .member(party)
-                .is_some_and(|member| matches!(member.part, Part::Owner | Part::SecondLine));
-        let Some(owner) = self.owner().filter(|_| is_owners && self.refer.is_none()).cloned()
-        else {
-            return core.put(Effect::ReferResult(party, 403));
-        };
-        self.refer = Some(party);
-        match control.map(|control| self.control(&owner, control, core)) {
-            Some(Ok(())) => {}
-            Some(Err(_)) => self.finish_refer(403, core),
-            None => self.finish_refer(404, core),
-        }
-    }
-
-    pub(super) fn finish_refer(&mut self, code: u16, core: &mut Core) {
-        if let Some(party) = self.refer.take() {
-            core.put(Effect::ReferResult(party, code));
-        }
     }
 }

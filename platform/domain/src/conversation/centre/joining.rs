@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::members::{Member, Part, Subject};
 use super::{Centre, Effect, LegInfo, LegRole, Origin, Stage, Subtype, Target};
 use crate::centre::acd::{Assignment, Exit, Request};
-use crate::centre::{Destination, PhoneType, Prompt};
+use crate::centre::{Destination, Name, PhoneType, Prompt};
 use crate::conversation::core::Core;
 use crate::conversation::leg::LegEvent;
 use crate::conversation::{HangUpWhy, Output, Party, Segment, Timer};
@@ -40,22 +40,34 @@ impl Centre {
             }
             _ => false,
         };
-        self.add_member(phone_of(&assignment, auto_answer), Some(assignment), part, core);
+        let is_consulted =
+            part == Part::CONSULTED || (part == Part::Offered && self.line_call.is_some());
+        let colleague = self.owner().filter(|_| is_consulted).and_then(Member::agent);
+        let target = phone_of(&assignment, auto_answer, colleague);
+        self.add_member(target, Some(assignment), part, core);
     }
 
-    fn add_member(
+    /// How long the current destination rings.
+    pub(super) fn ring_s(&self) -> Option<u32> {
+        match (&self.stage, &self.visit) {
+            (Stage::Forwarding { ring_s }, _) => Some(*ring_s),
+            (Stage::Waiting(_), Some(visit)) => Some(visit.queue.ring_s),
+            _ => None,
+        }
+    }
+
+    pub(super) fn add_member(
         &mut self,
         target: Target,
         assignment: Option<Assignment>,
         part: Part,
         core: &mut Core,
     ) {
-        let ring_s = match (&self.stage, &self.visit) {
-            (Stage::Forwarding { ring_s }, _) => *ring_s,
-            (Stage::Waiting(_), Some(visit)) => visit.queue.ring_s,
-            _ => RING_S,
-        };
+        let ring_s = self.ring_s().filter(|_| part == Part::Offered).unwrap_or(RING_S);
         let mut member = Member::new(Party::FIRST, part, assignment);
+        if let (Target::Number { to, .. }, None) = (&target, &member.assignment) {
+            member.number = Some(to.clone());
+        }
         let endpoint =
             member.assignment.as_ref().map_or(PhoneType::Pstn, |assignment| assignment.phone);
         let role = if matches!(member.part, Part::Supervisor { .. }) {
@@ -65,13 +77,13 @@ impl Centre {
         };
         member.awaits_bridge = member.part == Part::Offered
             && endpoint == PhoneType::Sip
-            && target == Target::Phone { auto_answer: true };
+            && matches!(target, Target::Phone { auto_answer: true, .. });
         let info = LegInfo {
             role,
             endpoint,
             is_inbound: false,
             agent: member.agent(),
-            queue: self.visit_key().map(|(queue, _)| queue),
+            queue: self.visit_key(&member).map(|(queue, _)| queue),
         };
         let party = self.add_leg(target, info, Some(ring_s), core);
         member.party = party;
@@ -79,6 +91,7 @@ impl Centre {
             core.effects.arm(Timer::Bridge(party), ring_s * 1_000);
         }
         let (own, side) = match member.part {
+            Part::Offered if self.line_call.is_some() => (Some(Subtype::ConsultIn), None),
             Part::Offered if self.transferred_by.is_some() => (Some(Subtype::Transfer), None),
             Part::Offered => (Some(Subtype::Agent), None),
             Part::Transfer => (Some(Subtype::Transfer), Some(Subtype::Transfer)),
@@ -89,9 +102,7 @@ impl Centre {
         let co_agent = self.owner().and_then(Member::agent).or(self.transferred_by.clone());
         let co_agent = co_agent.or(caller.and_then(Member::agent));
         member.own = own.map(|subtype| Subject::new(party, subtype, co_agent));
-        if let (Some(subtype), Some(owner)) =
-            (side, self.members.iter_mut().find(|member| member.part == Part::Owner))
-        {
+        if let (Some(subtype), Some(owner)) = (side, self.owner_mut()) {
             owner.side = Some(Subject::new(party, subtype, member.agent()));
         }
         member.notify_supervisor("ringing", core);
@@ -109,7 +120,7 @@ impl Centre {
         let target = if is_keypad {
             Target::Incoming
         } else {
-            phone_of(&assignment, is_browser || assignment.agent.auto_answer)
+            phone_of(&assignment, is_browser || assignment.agent.auto_answer, None)
         };
         let info = LegInfo {
             role: LegRole::Handler,
@@ -170,12 +181,13 @@ impl Centre {
             (LegEvent::Rings { .. }, _) => {
                 self.report_ringing(party, core);
                 // An agent who calls a colleague is told that it rings.
-                if member.part == Part::Offered && core.bridged_at.is_none() {
+                if member.part == Part::Offered && self.is_caller_waiting() {
                     self.report_ringing(self.customer(), core);
                 }
             }
-            (LegEvent::Left | LegEvent::Failed, _) => self.leave(party, HangUpWhy::Normal, core),
-            (LegEvent::Answered, Part::Owner) => self.call_out(&member, core),
+            (LegEvent::Answered, Part::Owner) if self.customer.is_none() => {
+                self.call_out(&member, core)
+            }
             (LegEvent::Answered, Part::Offered) if member.awaits_bridge => {
                 self.report(party, "answered", core);
                 core.play(party, Segment::Beep);
@@ -203,7 +215,12 @@ impl Centre {
         }
     }
 
-    fn answered(&mut self, party: Party, core: &mut Core) {
+    /// Whether the customer is an agent whose call nobody has taken yet.
+    fn is_caller_waiting(&self) -> bool {
+        self.members.iter().any(|member| member.part == Part::Caller && !member.is_bridged)
+    }
+
+    pub(super) fn answered(&mut self, party: Party, core: &mut Core) {
         let Some(member) = self.member(party) else { return };
         member.bridge(core);
         let subject = member.own.as_ref().map_or(party, |own| own.party);
@@ -236,28 +253,31 @@ impl Centre {
     }
 
     pub(super) fn connect(&mut self, party: Party, core: &mut Core) {
-        let customer = self.customer();
+        let routed = self.routed();
         let Some(member) = self.member(party) else { return };
         member.is_ready = true;
         let agent = member.agent();
-        if !core.is_up(customer) {
-            return core.put(Effect::Answer(customer));
+        if !core.is_up(routed) {
+            return core.put(Effect::Answer(routed));
         }
         if let (Stage::Waiting(_), Some(visit)) = (&self.stage, &mut self.visit) {
-            visit.record.agent = agent;
+            visit.record.agent = visit.record.agent.take().or(agent);
             self.close_visit(Exit::Answered, core);
         }
         (self.stage, self.ivr, self.hops) = (Stage::Connected, None, 0);
         core.effects.disarm(Timer::MaxDuration);
-        core.effects.put(Output::AwaitDtmf { party: customer, on: false });
+        core.effects.put(Output::AwaitDtmf { party: routed, on: false });
+        if self.line_call.is_some() {
+            return self.connect_second_line(party, core);
+        }
         if self.serving().map_or(self.record, |visit| visit.queue.record != Some(false)) {
             core.record();
         } else {
             core.stop_recording();
         }
-        if core.bridged_at.is_none() {
-            core.bridged_at = Some(self.context.now);
-            self.answered(customer, core);
+        core.bridged_at.get_or_insert(self.context.now);
+        if self.is_caller_waiting() {
+            self.answered(routed, core);
         }
         self.answered(party, core);
         self.make_owner(party, core);
@@ -284,9 +304,9 @@ impl Centre {
     }
 }
 
-fn phone_of(assignment: &Assignment, auto_answer: bool) -> Target {
+fn phone_of(assignment: &Assignment, auto_answer: bool, colleague: Option<Name>) -> Target {
     match assignment.agent.pstn_number.clone() {
         Some(to) if assignment.phone == PhoneType::Pstn => Target::Number { to, by: None },
-        _ => Target::Phone { auto_answer },
+        _ => Target::Phone { auto_answer, colleague },
     }
 }

@@ -9,13 +9,26 @@ use crate::call_cause::CallCause;
 use crate::centre::acd::{Exit, Release, Request};
 use crate::centre::operation::Supervision;
 use crate::conversation::core::Core;
+use crate::conversation::leg::Leg;
 use crate::conversation::{HangUpWhy, LegOutcome, Party, Segment, Timer};
 use crate::policy::Rule;
 
 impl Centre {
     /// A member has left or is to leave. Decides how the call continues.
     pub(super) fn leave(&mut self, party: Party, why: HangUpWhy, core: &mut Core) {
+        match self.member(party).cloned() {
+            Some(owner) if owner.part == Part::Owner => {
+                return self.on_owner_left(&owner, why, core);
+            }
+            Some(Member { part: Part::SecondLine { .. }, .. }) => {
+                return self.end_second_line(why, core);
+            }
+            _ => {}
+        }
         let Some(member) = self.remove(party, why, core) else { return };
+        if self.follow_forward(&member, core) {
+            return;
+        }
         match member.part {
             Part::Offered if matches!(self.stage, Stage::Forwarding { .. }) => {
                 // Ringing until the timeout is a wait, so this is not a tight loop.
@@ -26,51 +39,94 @@ impl Centre {
                 }
                 self.fall_back(core);
             }
-            Part::Offered | Part::Supervisor { .. } => {}
-            Part::Caller => self.end_after(party, core),
-            Part::Owner => self.hand_over(&member, core),
-            Part::SecondLine => self.remove_all(
-                |other| matches!(other.part, Part::Consulted { .. }),
-                HangUpWhy::OtherPartyLeft,
-                core,
-            ),
+            Part::Caller => self.on_customer_left(party, core),
             Part::Transfer | Part::Consulted { .. } => {
-                let keeps_hold = self.refer.is_some()
-                    || member.part == Part::Consulted { is_in_conference: true };
-                self.finish_refer(480, core);
-                if self.owner().is_none() {
-                    return self.return_to_queue(core);
-                }
-                // A SIP phone takes its own first line off hold.
-                if self.members.iter().any(|other| other.part == Part::SecondLine) {
-                    self.remove_all(
-                        |other| other.part == Part::SecondLine,
-                        HangUpWhy::OtherPartyLeft,
-                        core,
-                    );
-                } else if !keeps_hold {
-                    self.hold(false, core);
-                }
+                self.after_side_call(member.is_bridged, member.part == Part::IN_CONFERENCE, core)
             }
+            Part::Offered | Part::Supervisor { .. } | Part::Owner | Part::SecondLine { .. } => {}
         }
     }
 
-    /// The owner has left. The customer stays with the next party, if there is one.
-    fn hand_over(&mut self, owner: &Member, core: &mut Core) {
+    /// A transfer has failed, or a consultation is over.
+    pub(super) fn after_side_call(
+        &mut self,
+        was_answered: bool,
+        keeps_hold: bool,
+        core: &mut Core,
+    ) {
+        let keeps_hold = keeps_hold || self.refer.is_some();
+        self.finish_refer(480, core);
+        match (self.owner(), self.second_line()) {
+            (None, _) => self.return_to_queue(core),
+            (_, Some(_)) if was_answered => self.end_second_line(HangUpWhy::OtherPartyLeft, core),
+            (_, Some(_)) => self.fail_second_line(core),
+            (_, None) if keeps_hold => {}
+            (_, None) => self.hold(false, core),
+        }
+    }
+
+    fn on_owner_left(&mut self, owner: &Member, why: HangUpWhy, core: &mut Core) {
+        let is_lost = core.leg(owner.party).is_some_and(Leg::is_lost);
+        let is_unintended = (is_lost && self.is_parked) || self.has_just_failed_transfer(owner);
+        if is_lost || !self.hang_up_transfers(owner) {
+            let is_alone = !is_lost && !is_unintended && self.barging(core).is_none();
+            if is_alone && self.has_private_line() {
+                core.hang_up(owner.party, why);
+                return self.continue_second_line(owner.party, core);
+            }
+            if self.second().is_none_or(|second| second.part != Part::IN_CONFERENCE) {
+                self.end_second_line(HangUpWhy::OtherPartyLeft, core);
+                self.remove_all(|one| one.part == Part::CONSULTED, HangUpWhy::OtherPartyLeft, core);
+            }
+        }
+        self.remove(owner.party, why, core);
+        match self.hand_over(owner, core) {
+            true => {}
+            false if is_unintended => self.return_to_queue(core),
+            false => self.end_after(owner.party, core),
+        }
+    }
+
+    /// Whether hanging up completes the owner's consultation. With two lines it does so only if the
+    /// phone holds the customer and talks on a line that stays inside the contact centre.
+    fn hang_up_transfers(&self, owner: &Member) -> bool {
+        self.second_line().is_none_or(|line| {
+            let is_outside = self.members.iter().any(|member| member.number.is_some());
+            owner.is_holding && !line.is_holding && !is_outside && self.has_private_line()
+        })
+    }
+
+    pub(super) fn complete_consultation(&mut self, owner: Party, core: &mut Core) {
+        if let Some(owner) = self.remove(owner, HangUpWhy::Normal, core) {
+            self.hand_over(&owner, core);
+        }
+    }
+
+    fn barging(&self, core: &Core) -> Option<&Member> {
+        self.members.iter().find(|member| {
+            matches!(member.part, Part::Supervisor { mode: Supervision::Barge, .. })
+                && core.is_up(member.party)
+        })
+    }
+
+    /// Gives the customer of an owner who has left to the next party. Returns false if there is none.
+    fn hand_over(&mut self, owner: &Member, core: &mut Core) -> bool {
         (self.transferred_by, self.refer) = (owner.agent(), None);
-        self.remove_all(|other| other.part == Part::SecondLine, HangUpWhy::Normal, core);
-        let barging = self.members.iter().find(|other| {
-            matches!(other.part, Part::Supervisor { mode: Supervision::Barge, .. })
-                && core.is_up(other.party)
-        });
-        let next = self.second().or(barging).map(|next| next.party);
-        let Some(next) = next.and_then(|next| self.member(next)) else {
-            return self.end_after(owner.party, core);
-        };
+        if self.routed_line().is_some() {
+            self.route_customer_instead(core);
+            return true;
+        }
+        self.merge_second_line(core);
+        let next = self.second().or(self.barging(core)).map(|next| next.party);
+        let Some(next) = next.and_then(|next| self.member(next)) else { return false };
         let party = next.party;
-        if next.part == (Part::Consulted { is_in_conference: true }) {
+        if matches!(next.part, Part::Consulted { .. }) {
+            core.put(Effect::ShowCustomer(party));
+        }
+        if next.part == Part::IN_CONFERENCE {
             next.notify(AgentEvent::Control, core);
-            return self.make_owner(party, core);
+            self.make_owner(party, core);
+            return true;
         }
         next.notify_supervisor("ended", core);
         next.part = Part::Transfer;
@@ -79,17 +135,22 @@ impl Centre {
         if core.is_up(party) {
             self.complete_transfer(party, core);
         }
+        true
     }
 
-    /// A transfer failed after its agent had left. The customer gets their old place back.
+    /// The customer has lost their agent, and waits in the queue that connected them, or else in
+    /// one of that agent's.
     fn return_to_queue(&mut self, core: &mut Core) {
         self.release_customer(core);
+        if self.wait_again(core) {
+            return;
+        }
         let agent =
             self.transferred_by.as_ref().and_then(|agent| self.context.routing.agents.get(agent));
         let of_agent = agent
             .and_then(|agent| agent.queues.keys().next())
             .map(|queue| self.ticket(Arc::clone(queue)));
-        match self.serving().map(|visit| visit.ticket.clone()).or(of_agent) {
+        match of_agent {
             Some(ticket) => self.enqueue(ticket, core),
             None => self.say_goodbye(Segment::AgentsBusy, core),
         }
@@ -97,6 +158,7 @@ impl Centre {
 
     /// Leaves the customer alone, to be routed again.
     pub(super) fn release_customer(&mut self, core: &mut Core) {
+        self.end_second_line(HangUpWhy::Normal, core);
         self.close_visit(Exit::Answered, core);
         self.remove_all(|member| member.part != Part::Caller, HangUpWhy::Normal, core);
         (self.stage, self.is_held) = (Stage::Flow, false);
@@ -120,11 +182,15 @@ impl Centre {
             self.members.remove(self.members.iter().position(|member| member.party == party)?);
         let outcome = |party| core.leg(party).and_then(|leg| leg.outcome());
         let own_outcome = outcome(party);
+        let is_about_customer =
+            member.own.as_ref().is_some_and(|own| own.subtype == Subtype::Customer);
         let last = match outcome(member.own.as_ref().map_or(party, |own| own.party))
             .map(|outcome| outcome.cause)
         {
             _ if member.is_bridged => ("completed", ""),
             Some(CallCause::Completed) => ("failed", "failed"),
+            // The event describes the customer, who was never dialled.
+            Some(_) if self.customer.is_none() && is_about_customer => ("failed", "failed"),
             Some(cause) => ("failed", cause.as_str()),
             None if why == HangUpWhy::RingTimeout => ("failed", "time-out"),
             None => ("failed", "canceled"),
@@ -146,13 +212,12 @@ impl Centre {
         member.notify_supervisor("ended", core);
         let is_missed = match &own_outcome {
             Some(outcome) => is_miss(outcome),
-            None => {
-                matches!(why, HangUpWhy::RingTimeout | HangUpWhy::Requested)
-                    && self.ending.is_none()
-            }
+            None => matches!(why, HangUpWhy::RingTimeout | HangUpWhy::Requested),
         };
-        let release = match (self.visit_key(), &self.stage) {
+        let end = own_outcome.as_ref().map(|outcome| outcome.termination.kind);
+        let release = match (self.visit_key(&member), &self.stage) {
             (visit, _) if member.is_bridged => Release::Talked { visit },
+            _ if end == Some(EndKind::MediaFailed) => Release::NoAudio,
             (Some((queue, _)), Stage::Waiting(_)) if is_missed && member.part == Part::Offered => {
                 Release::Missed { queue }
             }
@@ -160,6 +225,8 @@ impl Centre {
                 Release::NoChannel
             }
             _ if own_outcome.is_some() && member.part == Part::Offered => Release::Unavailable,
+            // The queue must not ring them at once for the customer whom they have declined.
+            _ if is_missed && member.part == Part::Transfer => Release::Unavailable,
             _ => Release::Withdrawn,
         };
         if let Some(agent) = member.agent() {

@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use super::{AgentEvent, CallEvent, Centre, Effect, Subtype};
+use super::{AgentEvent, CallEvent, Centre, Effect, PartyView, Subtype};
 use crate::centre::acd::{Assignment, Request};
 use crate::centre::operation::Supervision;
-use crate::centre::{Name, PhoneType};
+use crate::centre::{Destination, Name, PhoneType};
 use crate::conversation::core::Core;
 use crate::conversation::{Output, Party, Segment};
+use crate::{Micros, Number};
 
 /// What a member does in the call.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,19 +26,36 @@ pub(super) enum Part {
         mode: Supervision,
         agent: Name,
     },
-    /// The owner's SIP phone, consulting on its second line.
-    SecondLine,
+    /// The owner's SIP phone, calling on its second line.
+    SecondLine {
+        /// Its call has failed, and it hears the busy tone.
+        has_failed: bool,
+    },
     /// An agent who called a colleague, queue or flow, and so is the customer.
     Caller,
 }
 
+impl Part {
+    pub(super) const CONSULTED: Self = Self::Consulted { is_in_conference: false };
+    pub(super) const IN_CONFERENCE: Self = Self::Consulted { is_in_conference: true };
+}
+
+/// One line of a phone.
 #[derive(Debug, Clone)]
 pub(super) struct Member {
     pub(super) party: Party,
     pub(super) part: Part,
     /// Absent for an outside number.
     pub(super) assignment: Option<Assignment>,
+    /// Set for an outside number.
+    pub(super) number: Option<Number>,
     pub(super) is_muted: bool,
+    /// Its phone has put this line on hold.
+    pub(super) is_holding: bool,
+    /// When its REFER last failed, unless it has resumed the call since.
+    pub(super) refer_failed_at: Option<Micros>,
+    /// Where its phone has forwarded the call.
+    pub(super) forward_to: Option<Destination>,
     /// Has picked up and heard its prompt.
     pub(super) is_ready: bool,
     pub(super) is_bridged: bool,
@@ -47,6 +65,9 @@ pub(super) struct Member {
     pub(super) own: Option<Subject>,
     /// The transfer or consultation that it has started.
     pub(super) side: Option<Subject>,
+    /// The state that its agent was last sent.
+    pub(super) reported_hold: bool,
+    pub(super) reported_parties: Vec<PartyView>,
 }
 
 /// A leg as an agent's call events describe it.
@@ -70,12 +91,18 @@ impl Member {
             party,
             part,
             assignment,
+            number: None,
             is_muted: false,
+            is_holding: false,
+            refer_failed_at: None,
+            forward_to: None,
             is_ready: false,
             is_bridged: false,
             awaits_bridge: false,
             own: None,
             side: None,
+            reported_hold: false,
+            reported_parties: Vec::new(),
         }
     }
 
@@ -127,6 +154,10 @@ impl Centre {
         self.members.iter().find(|member| member.part == Part::Owner)
     }
 
+    pub(super) fn owner_mut(&mut self) -> Option<&mut Member> {
+        self.members.iter_mut().find(|member| member.part == Part::Owner)
+    }
+
     /// The target of the transfer or consultation in progress.
     pub(super) fn second(&self) -> Option<&Member> {
         self.members
@@ -134,8 +165,13 @@ impl Centre {
             .find(|member| matches!(member.part, Part::Transfer | Part::Consulted { .. }))
     }
 
-    pub(super) fn visit_key(&self) -> Option<(Name, u16)> {
-        self.serving().map(|visit| (Arc::clone(&visit.queue.name), visit.record.number))
+    /// The queue and the number of the visit that a member serves.
+    pub(super) fn visit_key(&self, member: &Member) -> Option<(Name, u16)> {
+        let visit = match member.part {
+            Part::Offered | Part::Consulted { .. } => self.serving(),
+            _ => self.serving_customer(),
+        };
+        visit.map(|visit| (Arc::clone(&visit.queue.name), visit.record.number))
     }
 
     pub(super) fn emit(
@@ -167,7 +203,8 @@ impl Centre {
                 cause,
                 co_agent,
                 phone,
-                visit: self.visit_key(),
+                is_own_leg: party == member.party,
+                visit: self.visit_key(member),
             }),
             core,
         );

@@ -63,6 +63,8 @@ pub enum Message {
     PhoneHold(Party, bool),
     /// A SIP phone sent REFER. `None` is a target that cannot be dialled.
     Refer(Party, Option<CallControl>),
+    /// A SIP phone replied with a redirect. The end of its leg follows.
+    Forwarded(Party, Destination),
 }
 
 /// What an agent asks of a call.
@@ -73,7 +75,7 @@ pub enum Command {
         mode: Supervision,
         agent: Name,
     },
-    /// The agent's SIP phone calls on a second line, to consult.
+    /// The agent's SIP phone calls on a second line.
     SecondLine(Destination),
 }
 
@@ -99,7 +101,7 @@ pub enum Effect {
         step: Option<(Name, Name)>,
         wait_s: u32,
     },
-    /// Connect the customer's leg to a WebSocket.
+    /// Connect the routed leg to a WebSocket.
     StartStream(StreamSpec),
     /// Close the stream whose [`Message::StreamDone`] is awaited. None follows.
     StopStream,
@@ -111,6 +113,11 @@ pub enum Effect {
     Reply(Result<(), Refused>),
     ReferResult(Party, u16),
     SendDtmf(Party, String),
+    /// A phone that shows a colleague now talks to the customer.
+    ShowCustomer(Party),
+    /// The customer has left, and a second line's call to this destination goes on. The party takes
+    /// the customer's place.
+    SecondCall(Party, Destination),
 }
 
 /// The far end of a new leg.
@@ -120,8 +127,9 @@ pub enum Target {
     Incoming,
     /// A number over a trunk. `by` is the agent whose caller ID applies.
     Number { to: Number, by: Option<Name> },
-    /// The SIP phone or WebPhone that the leg's info names.
-    Phone { auto_answer: bool },
+    /// The SIP phone or WebPhone that the leg's info names. It shows `colleague`, or else the
+    /// customer.
+    Phone { auto_answer: bool, colleague: Option<Name> },
 }
 
 /// What is stored with a contact-centre leg.
@@ -183,6 +191,33 @@ pub struct Visit {
     pub agent: Option<Name>,
     pub talk_ms: i64,
     pub hold_ms: i64,
+    /// The parts of `talk_ms` and `hold_ms` in which each agent had the customer.
+    pub shares: Vec<Share>,
+}
+
+/// One agent's part of a visit.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Share {
+    pub agent: Name,
+    pub talk_ms: i64,
+    pub hold_ms: i64,
+}
+
+impl Visit {
+    /// Adds talk or hold time to the visit, and to the share of the agent who has the customer.
+    pub(super) fn add_time(&mut self, owner: Option<Name>, is_held: bool, ms: i64) {
+        let (talk_ms, hold_ms) = if is_held { (0, ms) } else { (ms, 0) };
+        self.talk_ms += talk_ms;
+        self.hold_ms += hold_ms;
+        let Some(agent) = owner else { return };
+        match self.shares.iter_mut().find(|share| share.agent == agent) {
+            Some(share) => {
+                share.talk_ms += talk_ms;
+                share.hold_ms += hold_ms;
+            }
+            None => self.shares.push(Share { agent, talk_ms, hold_ms }),
+        }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -193,11 +228,38 @@ pub enum AgentEvent {
     Conference,
     /// The other agent has left the conference, so this one controls the call.
     Control,
+    /// The other parties, the customer first.
+    Parties(Vec<PartyView>),
     Supervise {
         mode: Supervision,
         state: &'static str,
         agent: Name,
     },
+}
+
+/// A party, as one agent in the call sees them.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct PartyView {
+    pub kind: PartyKind,
+    pub state: PartyState,
+    /// Whether the customer hears this party. For the customer, whether they hear the agent.
+    pub is_with_customer: bool,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum PartyKind {
+    Customer,
+    Agent(Name),
+    Number(Number),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PartyState {
+    Ringing,
+    /// The agent and the party hear each other.
+    Talking,
+    Held,
 }
 
 /// The call-specific part of a published call event.
@@ -207,6 +269,8 @@ pub struct CallEvent {
     pub subtype: Subtype,
     /// The leg that was rung.
     pub party: Party,
+    /// Whether that leg is the agent's phone.
+    pub is_own_leg: bool,
     pub state: &'static str,
     pub is_bridged: bool,
     /// False if the agent cannot hold, transfer or consult in this kind of call.
@@ -217,6 +281,18 @@ pub struct CallEvent {
     pub phone: PhoneType,
     /// The queue and the visit's number.
     pub visit: Option<(Name, u16)>,
+}
+
+impl CallEvent {
+    /// `failedSide`: whose leg failed. Empty if the call was withdrawn.
+    pub fn failed_side(&self) -> &'static str {
+        match (self.name, self.cause, self.is_own_leg) {
+            ("failed", "canceled", _) => "",
+            ("failed", _, true) => "agent",
+            ("failed", _, false) => "other",
+            _ => "",
+        }
+    }
 }
 
 /// The published `callSubtype`.

@@ -6,16 +6,20 @@ mod joining;
 mod leaving;
 mod members;
 mod messages;
+mod parties;
+mod phone;
 mod queue;
 mod route;
+mod second_line;
 mod stream;
 
 use self::members::{Member, Part};
 pub use self::messages::{
-    AgentEvent, CallEvent, Command, Effect, LegInfo, LegRole, Message, Origin, Plan, Subtype,
-    Target, Visit,
+    AgentEvent, CallEvent, Command, Effect, LegInfo, LegRole, Message, Origin, PartyKind,
+    PartyState, PartyView, Plan, Share, Subtype, Target, Visit,
 };
-use self::queue::{QueueVisit, Waiting};
+use self::queue::{Heard, QueueVisit, Waiting};
+use self::second_line::LineCall;
 use crate::campaign::Variables;
 use crate::centre::acd::{Exit, Notice, Ticket};
 use crate::centre::ivr::{Context, Ivr};
@@ -31,6 +35,8 @@ use crate::{ApplicationId, Micros};
 
 /// A caller who only listens may send no media, so silence ends an unconnected call only this late.
 const SILENT_CALLER_MS: u32 = 3_600_000;
+/// How long an agent hears the busy tone after their call has failed.
+const BUSY_TONE_MS: u32 = 2_000;
 
 #[derive(Debug)]
 pub(super) struct Centre {
@@ -49,10 +55,19 @@ pub(super) struct Centre {
     ivr: Option<Ivr>,
     /// The current or last queue visit.
     visit: Option<Box<QueueVisit>>,
+    next_visit: u16,
+    next_ticket: u16,
+    heard: Heard,
+    line_call: Option<Box<LineCall>>,
     /// When a voice agent or an outbound flow took the call, which counts as a connection.
     served_at: Option<Micros>,
     hops: u32,
+    /// Set by `holdCall`. A phone's own hold belongs to its line.
     is_held: bool,
+    /// Whether a connected customer hears music instead of the agents.
+    is_parked: bool,
+    /// Agents get the list of parties once a third one has joined.
+    has_had_third_party: bool,
     /// The leg being dialled, once its early media flows.
     early_audio: Option<Party>,
     /// Music and tones that could not be played, and are not tried again.
@@ -63,13 +78,16 @@ pub(super) struct Centre {
     /// A REFER that awaits its result.
     refer: Option<Party>,
     transferred_by: Option<Name>,
+    /// Fixed when the customer's call ends. A busy tone or a second line may outlast it.
     ending: Option<(Ending, &'static str)>,
 }
 
-/// Where the customer is.
+/// Where the party that is being routed is. See [`Centre::routed`].
 #[derive(Debug)]
 enum Stage {
     Dialling,
+    /// The customer whom an agent dialled was not reached.
+    NotReached,
     Steering,
     /// We have sent 200 and continue once media is agreed.
     Answering(Destination),
@@ -107,9 +125,15 @@ impl Centre {
             members: Vec::new(),
             ivr: None,
             visit: None,
+            next_visit: 0,
+            next_ticket: 0,
+            heard: Heard::default(),
+            line_call: None,
             served_at: None,
             hops: 0,
             is_held: false,
+            is_parked: false,
+            has_had_third_party: false,
             early_audio: None,
             unplayable: Vec::new(),
             reserving: None,
@@ -125,11 +149,12 @@ impl Centre {
     }
 
     pub(super) fn phase(&self) -> ConversationPhase {
-        if matches!(self.stage, Stage::Connected) {
-            ConversationPhase::Connected
-        } else {
-            ConversationPhase::Callee
-        }
+        if self.is_connected() { ConversationPhase::Connected } else { ConversationPhase::Callee }
+    }
+
+    /// Whether the customer is with an agent, on hold or not.
+    fn is_connected(&self) -> bool {
+        matches!(self.stage, Stage::Connected) || self.line_call.is_some()
     }
 
     pub(super) fn summary(&self) -> Summary {
@@ -145,8 +170,8 @@ impl Centre {
             Event::Leg(_, LegEvent::Played(_, PlayEnd::Cut)) => {}
             Event::Leg(party, LegEvent::Played(what, _)) if what.repeats() => {
                 self.unplayable.push((party, what));
-                if matches!(self.stage, Stage::Waiting(_)) {
-                    self.play_music(Segment::RingbackTone, core);
+                if matches!(self.stage, Stage::Waiting(_)) && party == self.routed() {
+                    self.play_music(party, Segment::RingbackTone, core);
                 }
             }
             Event::Leg(party, LegEvent::EarlyAudio) => self.early_audio = Some(party),
@@ -154,7 +179,7 @@ impl Centre {
                 self.early_audio.take_if(|flowing| *flowing == party);
             }
             Event::Leg(party, LegEvent::MediaLost { .. })
-                if self.customer == Some(party) && !matches!(self.stage, Stage::Connected) =>
+                if self.customer == Some(party) && !self.is_connected() =>
             {
                 core.effects.arm_once(Timer::MaxDuration, SILENT_CALLER_MS)
             }
@@ -163,8 +188,16 @@ impl Centre {
                 core.hang_up(party, HangUpWhy::MediaLost);
                 return self.on(Event::Leg(party, LegEvent::Left), core);
             }
-            Event::Leg(party, event) if self.customer == Some(party) => {
-                self.on_customer(party, event, core)
+            Event::Leg(party, LegEvent::Left | LegEvent::Failed)
+                if self.customer == Some(party) =>
+            {
+                self.on_customer_left(party, core)
+            }
+            Event::Leg(party, LegEvent::Left | LegEvent::Failed) => {
+                self.leave(party, HangUpWhy::Normal, core)
+            }
+            Event::Leg(party, event) if self.customer.is_some() && self.routed() == party => {
+                self.on_routed(party, event, core)
             }
             Event::Leg(party, event) => self.on_member(party, event, core),
             Event::Timer(Timer::KeyWindow) if self.is_streaming() => self.on_stream_timeout(core),
@@ -175,6 +208,10 @@ impl Centre {
             Event::Timer(Timer::Announcement) => self.announce(core),
             Event::Timer(Timer::MaxWait) => self.on_max_wait(core),
             Event::Timer(Timer::Bridge(party)) => self.leave(party, HangUpWhy::RingTimeout, core),
+            Event::Timer(Timer::BusyTone) if matches!(self.stage, Stage::NotReached) => {
+                self.end_after(self.customer(), core)
+            }
+            Event::Timer(Timer::BusyTone) => self.end_second_line(HangUpWhy::OtherPartyLeft, core),
             Event::Timer(Timer::MaxDuration) => {
                 self.end(EndedBy::Platform, HangUpWhy::MediaLost, core)
             }
@@ -186,7 +223,7 @@ impl Centre {
                 core,
             ),
         }
-        self.route_audio(core);
+        self.settle(core);
     }
 
     pub(super) fn on_message(&mut self, message: Message, core: &mut Core) {
@@ -211,26 +248,35 @@ impl Centre {
             Message::JoinStream { max_s, otherwise } => self.join_stream(max_s, otherwise, core),
             Message::CallBackStored(is_stored) => self.on_call_back_stored(is_stored, core),
             Message::Command(agent, command) => self.on_command(&agent, command, core),
-            Message::PhoneHold(party, is_held) => {
-                if self.owner().is_some_and(|owner| owner.party == party && owner.is_bridged) {
-                    self.hold(is_held, core);
-                }
-            }
+            Message::PhoneHold(party, is_held) => self.on_phone_hold(party, is_held, core),
+            Message::Forwarded(party, to) => self.on_forwarded(party, to),
             Message::Refer(party, control) => self.on_refer(party, control, core),
         }
-        self.route_audio(core);
+        self.settle(core);
+    }
+
+    /// Derives what every party hears and sees from the new state.
+    fn settle(&mut self, core: &mut Core) {
+        if self.customer.is_none() || core.is_ending() {
+            return;
+        }
+        let groups = self.groups(core);
+        self.is_parked = self.is_connected() && !groups.has_customer;
+        self.route_audio(&groups, core);
+        self.report_hold(core);
+        self.report_parties(&groups, core);
     }
 
     /// Moves the clock, and adds the elapsed time to the answered visit.
     fn advance(&mut self, core: &Core) {
         let elapsed_ms = core.effects.now.ms_since(self.context.now).max(0);
         self.context.now = self.context.now.max(core.effects.now);
-        let is_parked = self.is_parked();
-        if let (Stage::Connected, Some(visit)) = (&self.stage, &mut self.visit)
+        let (owner, is_parked) = (self.owner().and_then(Member::agent), self.is_parked);
+        if self.is_connected()
+            && let Some(visit) = self.customer_visit_mut()
             && visit.record.exit == Some(Exit::Answered)
         {
-            *(if is_parked { &mut visit.record.hold_ms } else { &mut visit.record.talk_ms }) +=
-                elapsed_ms;
+            visit.record.add_time(owner, is_parked, elapsed_ms);
         }
     }
 
@@ -295,31 +341,45 @@ impl Centre {
         self.customer.unwrap_or(Party::FIRST)
     }
 
-    fn on_customer(&mut self, party: Party, event: LegEvent, core: &mut Core) {
+    /// The party that flows and queues act on: the customer, or a second line that calls one.
+    pub(super) fn routed(&self) -> Party {
+        self.routed_line().unwrap_or(self.customer())
+    }
+
+    /// The second line, while it leaves a voicemail.
+    pub(super) fn voicemail_line(&self) -> Option<Party> {
+        self.routed_line().filter(|_| matches!(self.stage, Stage::Voicemail { .. }))
+    }
+
+    fn on_routed(&mut self, party: Party, event: LegEvent, core: &mut Core) {
         if matches!(event, LegEvent::Dtmf(_)) {
             self.hops = 0;
             core.effects.disarm(Timer::MaxDuration);
         }
         match (&self.stage, event) {
-            (_, LegEvent::Left | LegEvent::Failed) => self.end_after(party, core),
             (Stage::Dialling, LegEvent::Rings { .. }) => self.report_ringing(party, core),
-            (Stage::Dialling, LegEvent::Answered) => match self.origin.clone() {
-                Origin::Outbound { greeting, mut ticket, .. } => {
+            (Stage::Dialling, LegEvent::Answered) => match (self.owner(), self.origin.clone()) {
+                (Some(owner), _) => self.connect(owner.party, core),
+                (None, Origin::Outbound { greeting, mut ticket, .. }) => {
                     // The customer is on the line now, like any caller.
                     if ticket.priority == Ticket::BACKGROUND {
                         ticket.priority = Ticket::DEFAULT_PRIORITY;
                     }
                     self.welcome(ticket, greeting, core);
                 }
-                Origin::Flow { flow, .. } => {
+                (None, Origin::Flow { flow, .. }) => {
                     self.mark_served();
                     self.go(Destination::Flow(flow), None, core);
                 }
-                Origin::Agent { .. } | Origin::Inbound(_) => self.connect(Party::FIRST, core),
+                (None, Origin::Agent { .. } | Origin::Inbound(_)) => {}
             },
             (Stage::Answering(to), LegEvent::Answered) => self.go(to.clone(), None, core),
             (Stage::Forwarding { .. }, LegEvent::Answered) => {
-                if let Some(member) = self.members.iter().find(|member| member.is_ready) {
+                if let Some(member) = self
+                    .members
+                    .iter()
+                    .find(|member| member.part == Part::Offered && member.is_ready)
+                {
                     self.connect(member.party, core);
                 }
             }
@@ -332,22 +392,38 @@ impl Centre {
             }
             (Stage::Welcome(ticket), LegEvent::Played(..)) => {
                 // A call-back keeps the place that it had.
-                let is_call_back =
-                    matches!(self.origin, Origin::Outbound { .. }) && self.visit.is_none();
-                let entered_at = if is_call_back { ticket.entered_at } else { self.context.now };
+                let entered_at =
+                    if self.is_dialled_into_queue() { ticket.entered_at } else { self.context.now };
                 self.enqueue(Ticket { entered_at, ..ticket.clone() }, core);
             }
-            (Stage::Waiting(_), LegEvent::Played(..)) => self.announce(core),
+            (Stage::Waiting(_), LegEvent::Played(..)) => self.on_announced(core),
             (Stage::Waiting(_), LegEvent::Dtmf(key)) => self.on_queue_key(key, core),
             (Stage::Goodbye, LegEvent::Played(..)) => {
-                self.end(EndedBy::Platform, HangUpWhy::Normal, core)
+                self.hang_up_routed(EndedBy::Platform, HangUpWhy::Normal, core)
             }
             _ => {}
         }
     }
 
+    fn on_customer_left(&mut self, party: Party, core: &mut Core) {
+        if matches!(self.stage, Stage::Dialling) && self.owner().is_some() {
+            self.conclude_after(party, core);
+            self.stage = Stage::NotReached;
+            core.effects.arm(Timer::BusyTone, BUSY_TONE_MS);
+        } else if self.has_private_line() {
+            self.continue_second_line(party, core);
+        } else {
+            self.end_after(party, core);
+        }
+    }
+
     /// Ends the call because a party has left or was not reached.
     fn end_after(&mut self, party: Party, core: &mut Core) {
+        self.conclude_after(party, core);
+        self.end(EndedBy::Platform, HangUpWhy::OtherPartyLeft, core);
+    }
+
+    fn conclude_after(&mut self, party: Party, core: &mut Core) {
         let is_customer_caller = self.customer == Some(Party::FIRST);
         let by = if (self.customer == Some(party)) == is_customer_caller {
             EndedBy::Caller
@@ -355,13 +431,11 @@ impl Centre {
             EndedBy::Callee
         };
         let reason = core.leg(party).and_then(|leg| leg.hangup_reason());
-        self.end(by, HangUpWhy::OtherPartyLeft, core);
-        if let (Some(ending), Some(reason)) = (&mut self.ending, reason) {
-            ending.1 = reason;
-        }
+        self.conclude(by, reason.unwrap_or(HangUpWhy::OtherPartyLeft.name()), core);
     }
 
-    fn end(&mut self, by: EndedBy, why: HangUpWhy, core: &mut Core) {
+    /// Fixes the result of the customer's call, unless it has one.
+    fn conclude(&mut self, by: EndedBy, reason: &'static str, core: &mut Core) {
         let is_reached = self.legs.first().is_some_and(|leg| leg.is_inbound)
             || core.leg(Party::FIRST).is_some_and(|leg| leg.was_answered());
         core.bridged_at = core.bridged_at.or(self.served_at);
@@ -372,11 +446,25 @@ impl Centre {
             (None, EndedBy::Caller) => ByeType::CallerLeftEarly,
             (None, _) => ByeType::CalleeNotAnswered,
         };
-        self.ending = Some((Ending { bye_type, by }, why.name()));
+        self.ending.get_or_insert((Ending { bye_type, by }, reason));
+    }
+
+    /// A flow or queue is done with the party that it routes.
+    fn hang_up_routed(&mut self, by: EndedBy, why: HangUpWhy, core: &mut Core) {
+        if self.routed_line().is_some() {
+            self.end_second_line(why, core);
+        } else {
+            self.end(by, why, core);
+        }
+    }
+
+    fn end(&mut self, by: EndedBy, why: HangUpWhy, core: &mut Core) {
+        self.conclude(by, why.name(), core);
+        self.end_second_line(why, core);
         self.close_visit(Exit::Abandoned, core);
         self.finish_refer(487, core);
-        self.remove_all(|_| true, why, core);
         self.stage = Stage::Goodbye;
+        self.remove_all(|_| true, why, core);
         core.end(why);
     }
 }

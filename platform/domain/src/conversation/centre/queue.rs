@@ -1,15 +1,16 @@
 //! The customer's stay in a queue: announcements, offers, overflow and the call-back.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::members::Part;
-use super::{Centre, Effect, Stage, Visit};
+use super::{Centre, Effect, Origin, Stage, Visit};
 use crate::centre::acd::{Assignment, Decision, Exit, Release, Request, Ticket};
 use crate::centre::ivr::Ivr;
 use crate::centre::{Name, Prompt, Queue};
 use crate::contents::Content;
 use crate::conversation::core::Core;
-use crate::conversation::{HangUpWhy, Output, Segment, Timer};
+use crate::conversation::{HangUpWhy, Output, Party, Segment, Timer};
 use crate::event::EventBody;
 use crate::{Lang, Micros, Number};
 
@@ -23,13 +24,31 @@ pub(super) struct QueueVisit {
     pub(super) queue: Arc<Queue>,
     pub(super) ticket: Ticket,
     pub(super) record: Visit,
+    /// The customer was answered, has lost their agent, and waits again. It is still one visit.
+    is_returned: bool,
+}
+
+/// What the customer has heard in queues, so that returning to one repeats nothing early.
+#[derive(Debug, Default)]
+pub(super) struct Heard {
+    welcomes: Vec<Prompt>,
+    /// When each queue's announcement may be played again, if ever.
+    announcements: BTreeMap<(Name, usize), Option<Micros>>,
 }
 
 #[derive(Debug)]
 pub(super) struct Waiting {
     /// When each announcement is next due, by index. The call-back offer follows the others.
     due: Vec<(Micros, usize)>,
+    /// The announcement that is playing, and its interval.
+    playing: Option<(usize, u32)>,
     is_call_back_offered: bool,
+}
+
+impl QueueVisit {
+    fn is_serving(&self) -> bool {
+        matches!(self.record.exit, None | Some(Exit::Answered))
+    }
 }
 
 impl Centre {
@@ -42,21 +61,34 @@ impl Centre {
             && self.visit.as_ref().is_some_and(|current| current.ticket.visit == visit)
     }
 
-    /// The queue that the customer waits in, or that connected them.
+    /// The queue that the routed party waits in, or that connected them.
     pub(super) fn serving(&self) -> Option<&QueueVisit> {
-        self.visit
-            .as_deref()
-            .filter(|visit| matches!(visit.record.exit, None | Some(Exit::Answered)))
+        self.visit.as_deref().filter(|visit| visit.is_serving())
+    }
+
+    pub(super) fn serving_customer(&self) -> Option<&QueueVisit> {
+        self.customer_visit().filter(|visit| visit.is_serving())
+    }
+
+    /// Whether we have dialled the customer for the queue that they enter next.
+    pub(super) fn is_dialled_into_queue(&self) -> bool {
+        matches!(self.origin, Origin::Outbound { .. }) && self.next_visit == 0
     }
 
     pub(super) fn enter_queue(&mut self, ticket: Ticket, core: &mut Core) {
         let Some(queue) = self.context.routing.queues.get(&ticket.queue).cloned() else {
             return self.fall_back(core);
         };
-        self.change_leg(self.customer(), core, |leg| leg.queue = Some(Arc::clone(&queue.name)));
+        self.change_leg(self.routed(), core, |leg| leg.queue = Some(Arc::clone(&queue.name)));
         if self.context.routing.is_open(&queue, self.context.now) {
             let prompt =
                 Prompt::fill(queue.application.as_ref(), &queue.welcome, &self.context.variables);
+            if self.line_call.is_none() {
+                if self.heard.welcomes.contains(&prompt) {
+                    return self.enqueue(ticket, core);
+                }
+                self.heard.welcomes.push(prompt.clone());
+            }
             self.welcome(ticket, prompt, core);
         } else {
             self.open_visit(queue, ticket, core);
@@ -69,15 +101,13 @@ impl Centre {
             return self.enqueue(ticket, core);
         }
         self.stage = Stage::Welcome(ticket);
-        core.say(self.customer(), prompt);
+        core.say(self.routed(), prompt);
     }
 
-    fn open_visit(&mut self, queue: Arc<Queue>, ticket: Ticket, core: &mut Core) -> Ticket {
-        self.unplayable.clear();
-        self.change_leg(self.customer(), core, |leg| leg.queue = Some(Arc::clone(&queue.name)));
-        let number = self.visit.as_ref().map_or(0, |visit| visit.record.number.wrapping_add(1));
-        let ticket =
-            Ticket { visit: number, transferred_by: self.transferred_by.clone(), ..ticket };
+    fn open_visit(&mut self, queue: Arc<Queue>, ticket: Ticket, core: &mut Core) {
+        self.change_leg(self.routed(), core, |leg| leg.queue = Some(Arc::clone(&queue.name)));
+        let number = self.next_visit;
+        self.next_visit = number.wrapping_add(1);
         let record = Visit {
             number,
             queue: Arc::clone(&queue.name),
@@ -88,43 +118,79 @@ impl Centre {
             agent: None,
             talk_ms: 0,
             hold_ms: 0,
+            shares: Vec::new(),
         };
         core.log(EventBody::QueueEntered {
             queue: Arc::clone(&queue.name),
             priority: ticket.priority,
         });
         core.put(Effect::Visit(record.clone()));
-        self.visit = Some(Box::new(QueueVisit { queue, ticket: ticket.clone(), record }));
-        ticket
+        self.visit = Some(Box::new(QueueVisit { queue, ticket, record, is_returned: false }));
     }
 
     pub(super) fn enqueue(&mut self, ticket: Ticket, core: &mut Core) {
         let Some(queue) = self.context.routing.queues.get(&ticket.queue).cloned() else {
             return self.fall_back(core);
         };
-        let ticket = self.open_visit(Arc::clone(&queue), ticket, core);
-        core.put(Effect::Acd(Request::Enqueue(ticket)));
+        // A customer whom we have just called back is not offered another call-back at once.
+        let first_offer_s = if self.is_dialled_into_queue() { CALL_BACK_REPEAT_S } else { 0 };
+        self.open_visit(queue, ticket, core);
+        self.wait(first_offer_s, core);
+    }
+
+    /// Gives a customer who has lost their agent their old place back. Returns false if no queue
+    /// connected them.
+    pub(super) fn wait_again(&mut self, core: &mut Core) -> bool {
+        let Some(visit) = self.visit.as_deref_mut().filter(|visit| visit.is_serving()) else {
+            return false;
+        };
+        visit.is_returned = true;
+        let (queue, priority) = (Arc::clone(&visit.queue.name), visit.ticket.priority);
+        core.log(EventBody::QueueEntered { queue, priority });
+        self.wait(0, core);
+        true
+    }
+
+    fn wait(&mut self, first_offer_s: u32, core: &mut Core) {
+        let (routed, is_customer) = (self.routed(), self.line_call.is_none());
+        let Some(QueueVisit { queue, ticket, .. }) = self.visit.as_deref_mut() else { return };
+        let caller = self.context.variables.get("caller").filter(|_| is_customer);
+        ticket.caller = caller.and_then(|caller| Number::parse_voice(caller).ok());
+        (ticket.visit, ticket.transferred_by) = (self.next_ticket, self.transferred_by.clone());
+        self.next_ticket = self.next_ticket.wrapping_add(1);
+        core.put(Effect::Acd(Request::Enqueue(ticket.clone())));
         if let Some(max_wait_s) = queue.max_wait_s {
             core.effects.arm(Timer::MaxWait, max_wait_s * 1_000);
         }
-        let has_number = self
-            .context
-            .variables
-            .get("caller")
-            .is_some_and(|caller| Number::parse_voice(caller).is_ok());
-        let offer = queue.call_back.as_ref().filter(|_| has_number);
-        core.effects.put(Output::AwaitDtmf { party: self.customer(), on: offer.is_some() });
-        let delays = queue
-            .announcements
-            .iter()
-            .map(|one| one.after_s)
-            .chain(offer.map(|offer| offer.after_s));
-        let due = delays
-            .map(|after_s| self.context.now.plus_ms(i64::from(after_s) * 1_000))
-            .zip(0..)
-            .collect();
-        self.stage = Stage::Waiting(Waiting { due, is_call_back_offered: false });
-        core.stop_play(self.customer());
+        let offer = queue.call_back.as_ref().filter(|_| ticket.caller.is_some());
+        core.effects.put(Output::AwaitDtmf { party: routed, on: offer.is_some() });
+        let heard = |index| {
+            let key = (Arc::clone(&queue.name), index);
+            self.heard.announcements.get(&key).filter(|_| is_customer).copied()
+        };
+        let delays = queue.announcements.iter().map(|one| one.after_s);
+        let delays = delays.chain(offer.map(|offer| offer.after_s.max(first_offer_s)));
+        let due = delays.enumerate().filter_map(|(index, after_s)| {
+            let at = self.context.now.plus_ms(i64::from(after_s) * 1_000);
+            Some((heard(index).unwrap_or(Some(at))?.max(at), index))
+        });
+        let is_call_back_offered = offer.is_some() && heard(queue.announcements.len()).is_some();
+        self.stage =
+            Stage::Waiting(Waiting { due: due.collect(), playing: None, is_call_back_offered });
+        self.unplayable.clear();
+        core.stop_play(routed);
+        self.announce(core);
+    }
+
+    /// An announcement that is longer than its interval is followed by that much music.
+    pub(super) fn on_announced(&mut self, core: &mut Core) {
+        let now = self.context.now;
+        if let Stage::Waiting(waiting) = &mut self.stage
+            && let Some((index, every_s)) = waiting.playing.take()
+            && let Some((at, _)) = waiting.due.iter_mut().find(|due| due.1 == index && due.0 <= now)
+        {
+            *at = now.plus_ms(i64::from(every_s) * 1_000);
+        }
         self.announce(core);
     }
 
@@ -138,16 +204,15 @@ impl Centre {
             }
             None => {}
         }
-        self.play_music(Segment::RingbackTone, core);
+        self.play_music(self.routed(), Segment::RingbackTone, core);
     }
 
-    pub(super) fn play_music(&self, default: Segment, core: &mut Core) {
-        let music =
-            self.serving().and_then(|visit| Some((&visit.queue, visit.queue.music.clone()?)));
-        let music =
-            music.filter(|_| !self.unplayable.contains(&(self.customer(), Segment::QueueMusic)));
+    pub(super) fn play_music(&self, party: Party, default: Segment, core: &mut Core) {
+        let visit = if party == self.customer() { self.serving_customer() } else { self.serving() };
+        let music = visit.and_then(|visit| Some((&visit.queue, visit.queue.music.clone()?)));
+        let music = music.filter(|_| !self.unplayable.contains(&(party, Segment::QueueMusic)));
         let what = if music.is_some() { Segment::QueueMusic } else { default };
-        if !self.should_play(self.customer(), what, core) {
+        if !self.should_play(party, what, core) {
             return;
         }
         if let Some((queue, name)) = music {
@@ -158,7 +223,7 @@ impl Centre {
                 problems: Vec::new(),
             }));
         }
-        core.play(self.customer(), what);
+        core.play(party, what);
     }
 
     pub(super) fn on_position(&mut self, position: usize, wait_min: i64, core: &mut Core) {
@@ -172,16 +237,19 @@ impl Centre {
             }
             (None, None) => return,
         };
+        waiting.playing = every_s.map(|every_s| (index, every_s));
         waiting.due.retain(|(_, other)| *other != index);
-        waiting.due.extend(
-            every_s.map(|every_s| (self.context.now.plus_ms(i64::from(every_s) * 1_000), index)),
-        );
+        let next = every_s.map(|every_s| self.context.now.plus_ms(i64::from(every_s) * 1_000));
+        waiting.due.extend(next.map(|at| (at, index)));
+        if self.line_call.is_none() {
+            self.heard.announcements.insert((Arc::clone(&visit.queue.name), index), next);
+        }
         let mut variables = self.context.variables.clone();
         variables.extend([
             ("position".to_owned(), position.to_string()),
             ("wait_min".to_owned(), wait_min.to_string()),
         ]);
-        core.say(self.customer(), Prompt::fill(visit.queue.application.as_ref(), say, &variables));
+        core.say(self.routed(), Prompt::fill(visit.queue.application.as_ref(), say, &variables));
     }
 
     pub(super) fn on_queue_key(&self, key: char, core: &mut Core) {
@@ -240,7 +308,7 @@ impl Centre {
     pub(super) fn divert(&mut self, exit: Exit, core: &mut Core) {
         self.leave_queue(exit, core);
         if self.ivr.as_ref().is_some_and(Ivr::has_otherwise) {
-            core.effects.put(Output::AwaitDtmf { party: self.customer(), on: true });
+            core.effects.put(Output::AwaitDtmf { party: self.routed(), on: true });
             return self.fall_back(core);
         }
         self.ivr = None;
@@ -267,20 +335,24 @@ impl Centre {
 
     /// Ends the wait with `exit`, or stores the talk time of a visit that was answered before.
     pub(super) fn close_visit(&mut self, exit: Exit, core: &mut Core) {
-        let Some(QueueVisit { record, .. }) = self.visit.as_deref_mut() else { return };
-        if record.exit.is_none() {
-            (record.exit, record.wait_ms) =
-                (Some(exit), self.context.now.ms_since(record.entered_at));
+        let Some(QueueVisit { record, is_returned, .. }) = self.visit.as_deref_mut() else {
+            return;
+        };
+        if std::mem::take(is_returned) || record.exit.is_none() {
             core.effects.disarm(Timer::MaxWait);
             core.effects.disarm(Timer::Announcement);
             core.put(Effect::Acd(Request::Leave { is_answered: exit == Exit::Answered }));
+        } else if !matches!(self.stage, Stage::Connected) {
+            return;
+        }
+        if record.exit.is_none() {
+            (record.exit, record.wait_ms) =
+                (Some(exit), self.context.now.ms_since(record.entered_at));
             core.log(EventBody::QueueLeft {
                 queue: Arc::clone(&record.queue),
                 exit,
                 wait_ms: record.wait_ms,
             });
-        } else if !matches!(self.stage, Stage::Connected) {
-            return;
         }
         core.put(Effect::Visit(record.clone()));
     }

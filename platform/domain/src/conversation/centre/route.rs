@@ -1,4 +1,4 @@
-//! Sends the customer to a destination: a flow, a queue, an agent or a number.
+//! Sends a caller to a destination: a flow, a queue, an agent or a number.
 
 use super::members::Part;
 use super::{Centre, Effect, Stage};
@@ -13,10 +13,10 @@ const STEER_WAIT_S: u32 = 5;
 
 impl Centre {
     pub(super) fn go(&mut self, to: Destination, ring_s: Option<u32>, core: &mut Core) {
-        let customer = self.customer();
-        if !core.is_up(customer) && matches!(to, Destination::Flow(_) | Destination::Queue(_)) {
+        let routed = self.routed();
+        if !core.is_up(routed) && matches!(to, Destination::Flow(_) | Destination::Queue(_)) {
             self.stage = Stage::Answering(to);
-            return core.put(Effect::Answer(customer));
+            return core.put(Effect::Answer(routed));
         }
         if !self.hop(core) {
             return;
@@ -26,34 +26,35 @@ impl Centre {
                 let Some(flow) = self.context.routing.flows.get(&name).cloned() else {
                     return self.fall_back(core);
                 };
-                core.effects.put(Output::AwaitDtmf { party: customer, on: true });
+                core.effects.put(Output::AwaitDtmf { party: routed, on: true });
                 let (ivr, action) = Ivr::start(flow, &mut self.context);
                 self.ivr = Some(ivr);
                 self.act(Some(action), core);
             }
             Destination::Queue(name) => self.enter_queue(self.ticket(name), core),
             Destination::Agent(_) | Destination::Number(_) => {
-                self.stage = Stage::Forwarding {
-                    ring_s: ring_s.unwrap_or(self.dial.ring_ms.div_ceil(1_000)),
-                };
-                if core.is_up(customer) {
-                    core.play(customer, Segment::RingbackTone);
-                } else {
-                    core.put(Effect::Ring(customer));
+                self.stage = self.forwarding(ring_s);
+                if !core.is_up(routed) {
+                    core.put(Effect::Ring(routed));
                 }
                 self.call(to, Part::Offered, core);
             }
         }
     }
 
+    pub(super) fn forwarding(&self, ring_s: Option<u32>) -> Stage {
+        Stage::Forwarding { ring_s: ring_s.unwrap_or(self.dial.ring_ms.div_ceil(1_000)) }
+    }
+
     /// Counts a hop, and ends a call that loops.
     pub(super) fn hop(&mut self, core: &mut Core) -> bool {
         self.hops += 1;
-        if self.hops > MAX_HOPS || core.spare_legs() == 0 {
+        let is_loop = self.hops > MAX_HOPS || core.spare_legs() == 0;
+        if is_loop {
             core.log(EventBody::RoutingStopped);
-            self.end(EndedBy::Platform, HangUpWhy::Normal, core);
+            self.hang_up_routed(EndedBy::Platform, HangUpWhy::Normal, core);
         }
-        !core.is_ending()
+        !is_loop
     }
 
     pub(super) fn steer(&mut self, core: &mut Core) {
@@ -74,12 +75,12 @@ impl Centre {
                 return self.go(to, None, core);
             }
             Ok(ivr::Reply { to: None, .. }) => {
-                return self.end(EndedBy::Api, HangUpWhy::Requested, core);
+                return self.hang_up_routed(EndedBy::Api, HangUpWhy::Requested, core);
             }
             Ok(_) => core.log(EventBody::AskFailed { why: ivr::UNKNOWN_DESTINATION.to_owned() }),
             Err(why) => core.log(EventBody::AskFailed { why }),
         }
-        self.end(EndedBy::Platform, HangUpWhy::Normal, core);
+        self.hang_up_routed(EndedBy::Platform, HangUpWhy::Normal, core);
     }
 
     pub(super) fn run_flow(&mut self, input: ivr::Input, core: &mut Core) {
@@ -90,14 +91,14 @@ impl Centre {
     fn act(&mut self, action: Option<Action>, core: &mut Core) {
         std::mem::take(&mut self.context.events).into_iter().for_each(|event| core.log(event));
         let Some(action) = action else { return };
-        let customer = self.customer();
+        let routed = self.routed();
         if matches!(std::mem::replace(&mut self.stage, Stage::Flow), Stage::Voicemail { .. }) {
-            core.stop_recording();
+            self.end_voicemail(core);
         }
         core.effects.disarm(Timer::KeyWindow);
-        core.stop_play(customer);
+        core.stop_play(routed);
         match action {
-            Action::Say(prompt) => core.say(customer, prompt),
+            Action::Say(prompt) => core.say(routed, prompt),
             Action::Wait { seconds } => core.effects.arm(Timer::KeyWindow, seconds * 1_000),
             Action::Ask { url, wait_s } => core.put(Effect::Ask {
                 url: Some(url),
@@ -118,9 +119,9 @@ impl Centre {
             Action::Record { max_s } => {
                 self.stage = Stage::Voicemail { max_s };
                 core.stop_recording();
-                core.play(customer, Segment::Beep);
+                core.play(routed, Segment::Beep);
             }
-            Action::HangUp => self.end(EndedBy::Platform, HangUpWhy::Normal, core),
+            Action::HangUp => self.hang_up_routed(EndedBy::Platform, HangUpWhy::Normal, core),
         }
     }
 
@@ -135,15 +136,17 @@ impl Centre {
     pub(super) fn fall_back(&mut self, core: &mut Core) {
         if self.ivr.as_ref().is_some_and(Ivr::has_otherwise) {
             self.run_flow(ivr::Input::Failed, core);
-        } else if self.ivr.is_none() && core.is_up(self.customer()) {
-            self.say_goodbye(Segment::AgentsBusy, core);
+        } else if core.is_up(self.routed()) {
+            // A flow's author chooses its words.
+            let what = if self.ivr.is_some() { Segment::BusyTone } else { Segment::AgentsBusy };
+            self.say_goodbye(what, core);
         } else {
-            self.end(EndedBy::Platform, HangUpWhy::Normal, core);
+            self.hang_up_routed(EndedBy::Platform, HangUpWhy::Normal, core);
         }
     }
 
     pub(super) fn say_goodbye(&mut self, what: Segment, core: &mut Core) {
         self.stage = Stage::Goodbye;
-        core.play(self.customer(), what);
+        core.play(self.routed(), what);
     }
 }

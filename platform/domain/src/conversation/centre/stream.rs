@@ -38,6 +38,7 @@ impl Centre {
         let Some(customer) = self.customer.filter(|customer| core.is_up(*customer)) else {
             return core.put(Effect::StopStream);
         };
+        self.end_second_line(HangUpWhy::Requested, core);
         if matches!(self.stage, Stage::Voicemail { .. }) {
             core.stop_recording();
         }

@@ -375,7 +375,9 @@ fn name_of(value: impl serde::Serialize) -> String {
 
 pub(in crate::conversation) fn show_timer(timer: Timer) -> String {
     match timer {
-        Timer::Announcement | Timer::MaxWait | Timer::Bridge(_) => panic!("unexpected {timer:?}"),
+        Timer::Announcement | Timer::MaxWait | Timer::BusyTone | Timer::Bridge(_) => {
+            panic!("unexpected {timer:?}")
+        }
         Timer::NoReply(party) => format!("no_reply {party}"),
         Timer::Ring(party) => format!("ring {party}"),
         Timer::EarlyAudio(party) => format!("early_audio {party}"),

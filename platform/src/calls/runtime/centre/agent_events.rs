@@ -8,7 +8,9 @@ use yunling_app::agents;
 use yunling_app::ports::{AgentRef, Centre};
 use yunling_domain::centre::acd::Release;
 use yunling_domain::centre::{Name, PhoneType, acd};
-use yunling_domain::conversation::centre::{AgentEvent, CallEvent, LegRole, Subtype};
+use yunling_domain::conversation::centre::{
+    AgentEvent, CallEvent, LegRole, PartyKind, PartyView, Subtype,
+};
 use yunling_domain::conversation::{CallStatus, HangUpWhy, Party};
 use yunling_domain::{Number, NumberClass};
 use yunling_store::attempts::AttemptLane;
@@ -60,6 +62,10 @@ impl Task<'_> {
             (self.customer_for(&number), self.agent_ref(number), &self.context.hub);
         let data = match &event {
             AgentEvent::Call(call) => self.call_data(&agent, call, &customer),
+            AgentEvent::Parties(parties) => {
+                let parties: Vec<_> = parties.iter().map(|party| self.party_data(party)).collect();
+                json!({ "parties": json!(parties).to_string() })
+            }
             _ => json!({}),
         };
         hub.with_stream(&agent, |stream| {
@@ -71,6 +77,22 @@ impl Task<'_> {
                 data,
             )
         });
+    }
+
+    fn party_data(&self, party: &PartyView) -> Value {
+        let mut data = match &party.kind {
+            PartyKind::Customer => json!({ "kind": "customer" }),
+            PartyKind::Number(number) => json!({ "kind": "number", "number": number.to_string() }),
+            PartyKind::Agent(number) => {
+                let agent =
+                    self.centre.as_ref().and_then(|call| call.account.routing.agents.get(number));
+                let name = agent.and_then(|agent| agent.name.as_deref()).unwrap_or_default();
+                json!({ "kind": "agent", "agentNo": number, "agentName": name })
+            }
+        };
+        (data["state"], data["isWithCustomer"]) =
+            (json!(party.state), flag(party.is_with_customer));
+        data
     }
 
     fn call_data(&self, agent: &AgentRef, call: &CallEvent, customer: &Customer) -> Value {
@@ -104,6 +126,7 @@ impl Task<'_> {
             "agentNumber": pstn.map_or(&*agent.number, Number::national),
             "callSid": self.leg(call.party).row.call_id,
             "failedCause": cause("failed"),
+            "failedSide": call.failed_side(),
             "completedCause": cause("completed"),
             "callType": call_type,
             "callSubtype": (call.subtype as u8).to_string(),
@@ -211,6 +234,7 @@ impl Task<'_> {
             name,
             subtype,
             party,
+            is_own_leg: party == Party::CALLER,
             state,
             is_bridged: state == "connected",
             cause,

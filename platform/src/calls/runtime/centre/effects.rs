@@ -61,6 +61,12 @@ impl Task<'_> {
                     .direct(engine::Command::SendDtmf { leg: self.leg(party).id.clone(), digits })
                     .await
             }
+            Effect::ShowCustomer(party) => self.show_customer(party).await,
+            Effect::SecondCall(party, to) => {
+                let call = self.centre();
+                (call.second_call, call.customer) = (Some(party), to.dialled());
+                self.customer = None;
+            }
             Effect::Load(prompt) => self.centre().pending.prompt = prompt,
             Effect::Acd(mut request) => {
                 if let acd::Request::Enqueue(ticket) = &mut request {
@@ -138,6 +144,9 @@ impl Task<'_> {
         };
         // Promise nothing that the gate would refuse.
         centre.application.open_classes.get(&call.to.class())?;
+        if context.hub.has_call_back(&row.account, &call) {
+            return Some(());
+        }
         let (account, stored) = (row.account.clone(), call.clone());
         let written = context.app.store().writer().write(Lane::Live, move |tx| {
             Box::pin(async move { queue_calls::insert(tx, &account, &stored).await })
@@ -233,6 +242,7 @@ impl Task<'_> {
             EventKind::TransferRequested { target, .. } => {
                 Message::Refer(party, routing.dialled(target).map(CallControl::Transfer))
             }
+            EventKind::Forwarded { target } => Message::Forwarded(party, routing.dialled(target)?),
             _ => return None,
         })
     }

@@ -48,7 +48,9 @@ impl Task<'_> {
         let (permit, leg) = (self.centre().permit.take(), self.leg_mut(party));
         match target {
             Target::Number { .. } => (leg.row.from_number, leg.permit) = (from, permit),
-            Target::Phone { auto_answer } => leg.auto_answer = auto_answer,
+            Target::Phone { auto_answer, colleague } => {
+                (leg.auto_answer, leg.colleague) = (auto_answer, colleague)
+            }
             Target::Incoming => self.accept(at, party).await,
         }
     }
@@ -128,11 +130,13 @@ impl Task<'_> {
     /// Rings an agent's SIP phone or WebPhone, which takes no trunk channel.
     pub(crate) async fn dial_phone(&mut self, at: Micros, party: Party, info: LegInfo) {
         let agent = self.agent_ref(info.agent.unwrap_or_default());
-        let (is_browser, customer) =
-            (info.endpoint == PhoneType::Browser, self.customer_for(&agent.number));
-        // A page gets the number from its events, in the form that it may see.
-        let from =
-            if is_browser || customer.is_masked { String::new() } else { customer.number.clone() };
+        let is_browser = info.endpoint == PhoneType::Browser;
+        let from = match self.leg(party).colleague.clone() {
+            // A page gets the number from its events, in the form that it may see.
+            _ if is_browser => String::new(),
+            Some(colleague) => colleague.to_string(),
+            None => self.customer_shown(&agent.number),
+        };
         let leg = &mut self.legs[usize::from(party.0)];
         if !leg.writer.started(&leg.row, None).await {
             return self.fail(at, party, EndKind::NoRoom, "failed to store the leg");
@@ -158,8 +162,27 @@ impl Task<'_> {
         }
     }
 
+    /// The customer's number on a SIP phone's display. Empty if it is masked.
+    fn customer_shown(&mut self, agent: &Name) -> String {
+        let customer = self.customer_for(agent);
+        if customer.is_masked { String::new() } else { customer.number.clone() }
+    }
+
+    pub(super) async fn show_customer(&mut self, party: Party) {
+        let leg = self.leg_mut(party);
+        let agent =
+            leg.colleague.take().and(leg.row.info.as_ref()).and_then(|info| info.agent.clone());
+        if let Some(agent) = agent {
+            let (leg, user) = (self.leg(party).id.clone(), self.customer_shown(&agent));
+            self.engine.direct(engine::Command::Identify { leg, user }).await;
+        }
+    }
+
     /// The customer's leg. An agent who calls a colleague takes that place.
     pub(crate) fn customer_party(&self) -> Party {
+        if let Some(party) = self.centre.as_ref().and_then(|centre| centre.second_call) {
+            return party;
+        }
         let is_second = self
             .legs
             .get(1)

@@ -17,7 +17,7 @@ use yunling_domain::centre::operation::Refused;
 use yunling_domain::centre::{Name, Prompt};
 use yunling_domain::contents::Content;
 use yunling_domain::conversation::centre::{Origin, Plan};
-use yunling_domain::conversation::{Conversation, DialOptions};
+use yunling_domain::conversation::{Conversation, DialOptions, Party};
 use yunling_domain::{AccountId, ApplicationId, Lang, Number, error_code};
 use yunling_store::attempts::NewAttempt;
 use yunling_store::centre::voicemails::NewVoicemail;
@@ -51,6 +51,8 @@ pub(crate) struct CentreCall {
     /// The channel that is reserved for the first leg.
     pub(crate) permit: Option<Permit>,
     pub(crate) pending: Pending,
+    /// The leg that has taken the customer's place, when a second line outlasts their call.
+    pub(crate) second_call: Option<Party>,
 }
 
 /// What an input or effect leaves for the next effect.
@@ -85,6 +87,7 @@ impl CentreCall {
             invite: None,
             permit: None,
             pending: Pending::default(),
+            second_call: None,
         })
     }
 

@@ -137,7 +137,10 @@ impl Task<'_> {
     }
 
     fn open_stream(&mut self, id: String, spec: StreamSpec, request: Option<Pending>) {
-        let (party, row) = (self.customer_party(), &self.row.queued);
+        // A flow may be running for an agent's second line.
+        let party =
+            if request.is_some() { self.customer_party() } else { self.machine.routed_party() };
+        let row = &self.row.queued;
         let StreamSpec { url, listen_only, parameters, wait_s } = spec;
         let (from, to) = self.stream_numbers(party);
         let mut custom = self.collected();
@@ -232,9 +235,12 @@ impl Task<'_> {
     }
 
     async fn update_taps(&self) {
-        let connected = self.streams.iter().filter(|stream| stream.is_connected);
-        let taps = connected.map(|stream| Arc::clone(&stream.pipe) as Arc<dyn Tap>).collect();
-        let leg = self.leg(self.customer_party()).id.clone();
-        self.engine.direct(Command::Tap { leg, taps }).await;
+        let (customer, routed) = (self.customer_party(), self.machine.routed_party());
+        for party in std::iter::once(customer).chain(Some(routed).filter(|one| *one != customer)) {
+            let connected =
+                self.streams.iter().filter(|one| one.is_connected && one.party == party);
+            let taps = connected.map(|stream| Arc::clone(&stream.pipe) as Arc<dyn Tap>).collect();
+            self.engine.direct(Command::Tap { leg: self.leg(party).id.clone(), taps }).await;
+        }
     }
 }

@@ -71,7 +71,7 @@ fn the_sign_in_chooses_the_phone() {
     rig.op("a", "login phoneType=2").call("a").call("b");
     let to = crate::Number::parse_voice("13900100001").unwrap();
     assert_eq!(rig.phone("a").target, Target::Number { to, by: None });
-    assert_eq!(rig.phone("b").target, Target::Phone { auto_answer: false });
+    assert_eq!(rig.phone("b").target, Target::Phone { auto_answer: false, colleague: None });
 }
 
 #[test]
@@ -105,7 +105,10 @@ fn a_sip_phone_with_auto_answer_waits_for_bridge() {
 #[test]
 fn a_web_phone_with_auto_answer_connects_after_a_tone() {
     let mut rig = Rig::queue(json!({}), json!({"a": {"auto_answer": true, "phone": "browser"}}));
-    assert_eq!(rig.call("q").phone("a").target, Target::Phone { auto_answer: true });
+    assert_eq!(
+        rig.call("q").phone("a").target,
+        Target::Phone { auto_answer: true, colleague: None }
+    );
     rig.answer("a").hears("a=Beep").after(1).hears("a=c0").got("a", "up/2");
 }
 

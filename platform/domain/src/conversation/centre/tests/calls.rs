@@ -9,14 +9,14 @@ fn calling_out(phone: &str) -> Rig {
     rig
 }
 
-fn consulting() -> Rig {
+pub(super) fn consulting() -> Rig {
     let mut rig = Rig::talking(json!({}));
     rig.op("a", "consult agentNo=b").hears("c0=HoldMusic, a=RingbackTone");
     rig.answer("b").hears("c0=HoldMusic, a=b, b=a").got("a", "up/5").got("b", "up/4");
     rig
 }
 
-fn on_second_line() -> Rig {
+pub(super) fn on_second_line() -> Rig {
     let mut rig = Rig::talking(json!({}));
     assert_eq!(rig.command("a", "a", Command::SecondLine(to("b"))), Err(Refused::CallState));
     rig.phone_hold("a", true).command("a", "a", Command::SecondLine(to("b"))).unwrap();
@@ -36,7 +36,7 @@ fn bye_type_says_who_ended_the_call() {
         .op("a", "hangup")
         .ended(1)
         .got("a", "initiated/1 failed/1:canceled");
-    calling_out("browser").answer("a").after(60).ended(2).got("a", "initiated/1 failed/1:time-out");
+    calling_out("browser").answer("a").after(62).ended(2).got("a", "initiated/1 failed/1:time-out");
     calling_out("sip").answer("a").answer("c0").bye("a").ended(3);
 }
 
@@ -204,7 +204,7 @@ fn only_a_barging_supervisor_keeps_the_customer() {
 fn a_second_line_is_private_until_a_conference() {
     on_second_line().phone_hold("a", false).hears("c0=a, a=c0, b=line");
     on_second_line().op("a", "mute").hears("b=, line=b");
-    on_second_line().op("a", "conference").hears("c0=a+line+b, line=c0+b, b=c0+a+line");
+    on_second_line().op("a", "conference").hears("c0=line+b, line=c0+b, b=c0+line");
     on_second_line()
         .bye("b")
         .hears("c0=HoldMusic, line=ended")

@@ -159,7 +159,8 @@ fn transfer_connects_or_falls_back() {
     let step = || json!({"transfer": {"to": {"number": OUTSIDE}, "ring_s": 5, "otherwise": "no"}});
     called(step()).hears("c0=RingbackTone").answer("outside").hears("c0=outside, outside=c0");
     called(step()).after(4).rings("outside:0").after(1).hears("c0=no");
-    called(json!({"transfer": {"to": {"agent": "a"}}})).reject("a", 486).ended(2);
+    let mut rig = called(json!({"transfer": {"to": {"agent": "a"}}}));
+    rig.reject("a", 486).hears("c0=BusyTone").after(5).ended(2);
 }
 
 #[test]

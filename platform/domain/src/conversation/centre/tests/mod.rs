@@ -2,14 +2,18 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 
 mod agents;
+mod callers;
 mod calls;
+mod desk_phones;
 mod flows;
+mod invariants;
 mod known_failures;
 mod properties;
 mod queues;
 mod rig;
 mod runtime;
 mod streams;
+mod web_phones;
 
 use serde_json::{Value, json};
 

@@ -7,8 +7,8 @@ use proptest::test_runner::RngSeed;
 use super::*;
 use crate::conversation::CallStatus;
 
-const AGENTS: [&str; 4] = ["a", "b", "d", "s"];
-const PLACES: [&str; 8] = ["q", "q", "r", "f", "a", "b", "s", OUTSIDE];
+pub(super) const AGENTS: [&str; 4] = ["a", "b", "d", "s"];
+pub(super) const PLACES: [&str; 8] = ["q", "q", "r", "f", "a", "b", "s", OUTSIDE];
 const STRATEGIES: [&str; 5] =
     ["longest_idle", "round_robin", "fewest_calls", "best_skilled", "ring_all"];
 const CONTROLS: [&str; 16] = [
@@ -42,11 +42,11 @@ const OPERATIONS: [&str; 10] = [
     "barge agentNo=d",
 ];
 
-fn pick<T: Copy>(items: &[T], dice: u8) -> T {
+pub(super) fn pick<T: Copy>(items: &[T], dice: u8) -> T {
     items[usize::from(dice) % items.len()]
 }
 
-fn centre(strategy: u8) -> Rig {
+pub(super) fn centre(strategy: u8) -> Rig {
     Rig::new(json!({
         "queues": {
             "q": {
@@ -126,24 +126,24 @@ fn step(rig: &mut Rig, (kind, who, what): (u8, u8, u8)) {
 
 /// The ACD has every waiting caller, and every other customer has company or hears something.
 fn assert_nobody_is_lost(rig: &Rig) {
-    let visits = rig.calls.iter().flat_map(|call| call.visits.values());
     let queued: usize = rig.acd.queues(rig.now).iter().map(|queue| queue.waiting).sum();
-    assert_eq!(visits.filter(|visit| visit.exit.is_none()).count(), queued);
+    assert_eq!(rig.calls.iter().filter(|call| call.is_queued).count(), queued);
     for (index, call) in rig.calls.iter().enumerate() {
         let live: Vec<_> =
             rig.phones.iter().filter(|one| one.call == index && one.is_live()).collect();
         assert_eq!(live.is_empty(), call.machine.is_over());
+        assert!(call.is_queued || call.visits.values().all(|visit| visit.exit.is_some()));
         if let [alone] = live[..]
             && alone.status == CallStatus::Answered
         {
-            let is_waiting = call.visits.values().any(|visit| visit.exit.is_none());
+            let is_waiting = call.is_queued;
             assert!(alone.playing.as_ref().is_some_and(|(_, _, end)| is_waiting || end.is_some()));
         }
     }
 }
 
 /// Makes the agents answer until the queues are empty.
-fn assert_queues_drain(rig: &mut Rig) {
+pub(super) fn assert_queues_drain(rig: &mut Rig) {
     rig.is_lagging = false;
     for _ in 0..100 {
         rig.wait(2);

@@ -196,7 +196,7 @@ fn a_call_back_needs_a_number_and_a_stored_promise() {
     let mut rig = Rig::offered(call_back());
     rig.is_store_down = true;
     rig.after(6).press("c0", "1").hears("c0=RingbackTone").exits(0, &[]);
-    (rig.is_store_down, rig.caller) = (false, "");
+    (rig.is_store_down, rig.caller) = (false, Some(""));
     rig.call("q").after(5).press("c1", "1").hears("c1=RingbackTone");
 }
 

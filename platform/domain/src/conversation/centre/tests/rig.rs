@@ -9,7 +9,7 @@ use super::*;
 use crate::centre::acd::{Acd, Assignment};
 use crate::centre::operation::{Operation, Params};
 use crate::centre::{Destination, Name, PhoneType, Prompt, Routing, ivr};
-use crate::conversation::centre::{CallEvent, Plan};
+use crate::conversation::centre::{CallEvent, PartyView, Plan};
 use crate::conversation::{
     CallStatus, Conversation, ConversationPhase, DialOptions, Outcome, Summary,
 };
@@ -25,7 +25,8 @@ pub(super) struct Rig {
     pub(super) acd: Acd,
     pub(super) calls: Vec<Call>,
     pub(super) phones: Vec<Phone>,
-    pub(super) caller: &'static str,
+    /// If absent, `CUSTOMER` calls first, and then a different number each time.
+    pub(super) caller: Option<&'static str>,
     pub(super) last_agent: Option<&'static str>,
     pub(super) is_store_down: bool,
     /// Holds back notices, timers and the engine's reports, to stage races.
@@ -36,6 +37,7 @@ pub(super) struct Rig {
     pub(super) replies: Vec<Result<(), Refused>>,
     pub(super) events: BTreeMap<String, Vec<String>>,
     pub(super) last_events: BTreeMap<String, (usize, CallEvent)>,
+    pub(super) parties: BTreeMap<String, Vec<PartyView>>,
     pub(super) wrap_ups_ms: Vec<i64>,
     routing: Arc<Routing>,
     ids: u32,
@@ -73,7 +75,6 @@ impl Rig {
     /// Agents are ready, and by default have a SIP phone and serve `q`.
     pub(super) fn new(config: Value) -> Self {
         let mut rig = Self::default();
-        rig.caller = CUSTOMER;
         rig.set_time("2026-09-28T10:00");
         rig.configure(config);
         for agent in Arc::clone(&rig.routing).agents.keys() {
@@ -133,11 +134,17 @@ impl Rig {
     }
 
     pub(super) fn create(&mut self, id: ConversationId, origin: Origin) -> usize {
+        let caller = match (self.caller, &origin) {
+            (_, Origin::Agent { to, .. }) => to.dialled(),
+            (Some(caller), _) => caller.to_owned(),
+            (None, Origin::Inbound(_)) if self.calls.is_empty() => CUSTOMER.to_owned(),
+            (None, _) => format!("1370010{:04}", self.calls.len()),
+        };
         let machine = Conversation::centre(Plan {
             origin,
             routing: Arc::clone(&self.routing),
             application: ApplicationId::new("app"),
-            variables: [("caller".to_owned(), self.caller.to_owned())].into(),
+            variables: [("caller".to_owned(), caller)].into(),
             record: false,
             dial: DialOptions { trunks: 1, ring_ms: 60_000, no_reply_ms: 4_000 },
         });
@@ -148,6 +155,7 @@ impl Rig {
             outputs: Vec::new(),
             visits: BTreeMap::new(),
             is_recording: false,
+            is_queued: false,
         });
         self.calls.len() - 1
     }
@@ -268,6 +276,23 @@ impl Rig {
 
     pub(super) fn phone_hold(&mut self, name: &str, on: bool) -> &mut Self {
         self.message(name, |party| Message::PhoneHold(party, on))
+    }
+
+    /// The agent's phone holds the customer, and dials on its second line.
+    #[track_caller]
+    pub(super) fn second_line(&mut self, agent: &str, dialled: &str) -> &mut Self {
+        self.phone_hold(agent, true);
+        _ = self.command(agent, agent, Command::SecondLine(to(dialled)));
+        self
+    }
+
+    /// The phone replies 302.
+    pub(super) fn forward(&mut self, name: &str, target: &str) -> &mut Self {
+        self.message(name, |party| Message::Forwarded(party, to(target))).reject(name, 302)
+    }
+
+    pub(super) fn lose(&mut self, name: &str) -> &mut Self {
+        self.signal(name, LegInput::MediaLost { silent_ms: 30_000 })
     }
 
     pub(super) fn refer(&mut self, name: &str, control: Option<CallControl>) -> &mut Self {

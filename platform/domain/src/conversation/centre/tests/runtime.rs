@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::*;
-use crate::centre::acd;
-use crate::conversation::centre::{AgentEvent, Visit};
+use crate::centre::{Name, acd};
+use crate::conversation::centre::{AgentEvent, LegRole, Visit};
 use crate::conversation::{CallStatus, Conversation, Segment, Timer};
 
 /// The length of every prompt and beep.
@@ -17,6 +17,7 @@ pub(super) struct Call {
     pub(super) outputs: Vec<Output>,
     pub(super) visits: BTreeMap<u16, Visit>,
     pub(super) is_recording: bool,
+    pub(super) is_queued: bool,
 }
 
 pub(super) struct Phone {
@@ -27,6 +28,16 @@ pub(super) struct Phone {
     pub(super) status: CallStatus,
     pub(super) hung_up: Option<HangUpWhy>,
     pub(super) listens_to: Vec<Party>,
+    /// The agent whose phone this is.
+    pub(super) agent: Option<Name>,
+    /// The colleague on its display, or else the customer.
+    pub(super) shows: Option<Name>,
+    pub(super) is_holding: bool,
+    pub(super) was_answered: bool,
+    /// Whether it has talked to the customer, or dialled them.
+    pub(super) is_handler: bool,
+    /// Whether it was rung while an agent had the customer, and so not by routing.
+    pub(super) is_side_call: bool,
     /// The play's number, its text and its end.
     pub(super) playing: Option<(u32, String, Option<Micros>)>,
 }
@@ -34,6 +45,10 @@ pub(super) struct Phone {
 impl Phone {
     pub(super) fn is_live(&self) -> bool {
         self.status != CallStatus::Completed && self.hung_up.is_none()
+    }
+
+    pub(super) fn is_up(&self) -> bool {
+        self.is_live() && self.was_answered
     }
 }
 
@@ -92,6 +107,7 @@ impl Rig {
                     self.note(&agent, format!("{}:{}", event.name, detail.unwrap_or_default()));
                 }
                 acd::Effect::WrappedUp { ms, .. } => self.wrap_ups_ms.push(ms),
+                acd::Effect::CallBackServed(id) => drop(self.to_dial.remove(&id)),
                 acd::Effect::Changed { .. } => {}
             }
         }
@@ -107,6 +123,11 @@ impl Rig {
     }
 
     fn feed(&mut self, call: usize, input: Input) {
+        if let Input::Centre(message) = &input
+            && let Message::PhoneHold(party, on) = **message
+        {
+            self.leg(call, party).is_holding = on;
+        }
         let mut next = Some(input);
         while let Some(input) = next.take().filter(|_| !self.calls[call].machine.is_over()) {
             for output in self.calls[call].machine.handle(self.now, input) {
@@ -134,7 +155,11 @@ impl Rig {
             Output::Dial { party, .. } => {
                 self.in_flight.push_back((call, Input::Leg(party, LegInput::Trying)))
             }
-            Output::Status { party, status, .. } => self.leg(call, party).status = status,
+            Output::Status { party, status, .. } => {
+                let leg = self.leg(call, party);
+                leg.status = status;
+                leg.was_answered |= status == CallStatus::Answered;
+            }
             Output::Listen { party, to } => self.leg(call, party).listens_to = to,
             Output::StopPlay { party, .. } => self.leg(call, party).playing = None,
             Output::Play { party, play, what } => {
@@ -142,7 +167,8 @@ impl Rig {
                     Segment::Prompt | Segment::QueueMusic => self.loaded.take().unwrap(),
                     _ => format!("{what:?}"),
                 };
-                let end = (!what.repeats()).then(|| self.now.plus_ms(PLAY_MS));
+                let ms = if what == Segment::BusyTone { 5_000 } else { PLAY_MS };
+                let end = (!what.repeats()).then(|| self.now.plus_ms(ms));
                 self.leg(call, party).playing = Some((play, text, end));
             }
             Output::HangUp { party, why } => {
@@ -173,15 +199,29 @@ impl Rig {
                 if let Request::Enqueue(ticket) = &mut request {
                     ticket.last_agent = self.last_agent.map(Into::into);
                 }
+                if matches!(request, Request::Enqueue(_) | Request::Leave { .. }) {
+                    self.calls[call].is_queued = matches!(request, Request::Enqueue(_));
+                }
                 return self.acd.request(&id, request, self.now).map(Message::Acd);
             }
             Effect::StoreCallBack(ticket) => {
-                if !self.is_store_down {
+                let is_promised = self.to_dial.values().any(|origin| {
+                    matches!(origin, Origin::Outbound { ticket: other, .. }
+                        if (&other.caller, &other.queue) == (&ticket.caller, &ticket.queue))
+                });
+                if !self.is_store_down && !is_promised {
                     self.add_outbound(ticket, Outbound { not_before: self.now, after: Some(id) });
                 }
                 return Some(Message::CallBackStored(!self.is_store_down));
             }
             Effect::NewLeg { party, target, info } => {
+                let agent = info.agent.clone();
+                let is_side_call =
+                    self.phones.iter().any(|one| one.call == call && one.is_up() && one.is_handler);
+                let shows = match &target {
+                    Target::Phone { colleague, .. } => colleague.clone(),
+                    Target::Incoming | Target::Number { .. } => None,
+                };
                 let name = match info.agent {
                     Some(_) if info.is_inbound && party != Party::FIRST => "line".to_owned(),
                     Some(agent) => {
@@ -201,9 +241,19 @@ impl Rig {
                     status: CallStatus::Initiated,
                     hung_up: None,
                     listens_to: Vec::new(),
+                    agent,
+                    shows,
+                    is_holding: false,
+                    was_answered: false,
+                    is_handler: info.role == LegRole::Handler,
+                    is_side_call,
                     playing: None,
                 });
             }
+            Effect::LegChanged(party, info) => {
+                self.leg(call, party).is_handler = info.role == LegRole::Handler
+            }
+            Effect::ShowCustomer(party) => self.leg(call, party).shows = None,
             Effect::Ring(party) => {
                 self.in_flight.push_back((call, Input::Leg(party, rig::RINGING)))
             }
@@ -236,6 +286,9 @@ impl Rig {
             }
             Effect::Agent(agent, AgentEvent::Supervise { mode, state, .. }) => {
                 self.note(&agent, format!("{}:{state}", mode.name()))
+            }
+            Effect::Agent(agent, AgentEvent::Parties(parties)) => {
+                self.parties.insert(agent.to_string(), parties);
             }
             Effect::Agent(agent, event) => self.note(&agent, format!("{event:?}")),
             _ => {}

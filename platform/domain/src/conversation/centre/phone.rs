@@ -1,0 +1,130 @@
+//! A SIP phone's own keys: hold, transfer (REFER) and forward (3xx).
+
+use super::members::{Member, Part};
+use super::{AgentEvent, Centre, Effect, Stage, Target};
+use crate::centre::ivr::MAX_HOPS;
+use crate::centre::operation::CallControl;
+use crate::centre::{Destination, PhoneType};
+use crate::conversation::Party;
+use crate::conversation::core::Core;
+
+/// Many phones hang up after a REFER whatever its result. A BYE this soon is not the agent's.
+const BYE_AFTER_REFER_MS: i64 = 3_000;
+
+impl Centre {
+    pub(super) fn on_phone_hold(&mut self, party: Party, is_holding: bool, core: &mut Core) {
+        let Some(member) = self.member(party).filter(|_| core.is_up(party)) else { return };
+        member.is_holding = is_holding;
+        if !is_holding && member.part == Part::Owner {
+            member.refer_failed_at = None;
+            self.is_held = false;
+        }
+    }
+
+    /// Whether the owner holds the customer, by `holdCall` or on their phone.
+    pub(super) fn is_on_hold(&self) -> bool {
+        let is_on_other_line = self.second_line().is_some_and(|line| !line.is_holding)
+            && self.second().is_some_and(|second| second.part == Part::IN_CONFERENCE);
+        let is_holding = self.owner().is_some_and(|owner| owner.is_bridged && owner.is_holding);
+        self.is_held || (is_holding && !is_on_other_line)
+    }
+
+    pub(super) fn report_hold(&mut self, core: &mut Core) {
+        let is_on_hold = self.is_on_hold();
+        if let Some(owner) = self.owner_mut()
+            && std::mem::replace(&mut owner.reported_hold, is_on_hold) != is_on_hold
+        {
+            owner.notify(AgentEvent::Hold(is_on_hold), core);
+        }
+    }
+
+    pub(super) fn on_refer(&mut self, party: Party, control: Option<CallControl>, core: &mut Core) {
+        // A party on a trunk must not place calls at the account's cost.
+        let is_phone =
+            self.legs.get(usize::from(party.0)).is_some_and(|leg| leg.endpoint != PhoneType::Pstn);
+        let is_owners = is_phone
+            && self
+                .member(party)
+                .is_some_and(|member| matches!(member.part, Part::Owner | Part::SecondLine { .. }));
+        let Some(owner) = self.owner().filter(|_| is_owners && self.refer.is_none()).cloned()
+        else {
+            return core.put(Effect::ReferResult(party, 403));
+        };
+        self.refer = Some(party);
+        match control.map(|control| self.control(&owner, control, core)) {
+            Some(Ok(())) => {}
+            Some(Err(_)) => self.finish_refer(403, core),
+            None => self.finish_refer(404, core),
+        }
+    }
+
+    pub(super) fn finish_refer(&mut self, code: u16, core: &mut Core) {
+        let Some(party) = self.refer.take() else { return };
+        core.put(Effect::ReferResult(party, code));
+        let failed_at = (code != 200).then_some(self.context.now);
+        if let Some(owner) = self.owner_mut() {
+            owner.refer_failed_at = failed_at;
+        }
+    }
+
+    /// Whether a phone that hangs up now takes its failed transfer for done.
+    pub(super) fn has_just_failed_transfer(&self, member: &Member) -> bool {
+        member.is_bridged
+            && member
+                .refer_failed_at
+                .is_some_and(|at| self.context.now.ms_since(at) <= BYE_AFTER_REFER_MS)
+    }
+
+    /// The end of the leg follows.
+    pub(super) fn on_forwarded(&mut self, party: Party, to: Destination) {
+        if let Some(member) = self.member(party) {
+            member.forward_to = Some(to);
+        }
+    }
+
+    /// Routes a call that was addressed to an agent as if they had dialled their phone's forward
+    /// target. Returns false if it is not forwarded.
+    pub(super) fn follow_forward(&mut self, member: &Member, core: &mut Core) -> bool {
+        let Some(to) = member.forward_to.clone() else { return false };
+        if self.hops >= MAX_HOPS || core.spare_legs() == 0 || self.has_forwarded(&to, core) {
+            return false;
+        }
+        let is_direct = matches!(self.stage, Stage::Forwarding { .. });
+        match (&member.part, to) {
+            (Part::Offered, _) if !is_direct => return false,
+            (Part::Offered | Part::Transfer | Part::Consulted { .. }, Destination::Number(to)) => {
+                let target = Target::Number { to, by: member.agent() };
+                self.add_member(target, None, member.part.clone(), core);
+            }
+            (Part::Offered, to) => {
+                self.go(to, self.ring_s(), core);
+                return true;
+            }
+            (Part::Transfer | Part::Consulted { .. }, to @ Destination::Agent(_)) => {
+                self.call(to, member.part.clone(), core)
+            }
+            (Part::Transfer, to) => self.transfer_to_routing(to, core),
+            (Part::Consulted { .. }, to) if self.second_line().is_some() => {
+                self.route_second_line(to, core)
+            }
+            _ => return false,
+        }
+        self.hops += 1;
+        true
+    }
+
+    /// Whether an agent is already in the current chain of forwards.
+    fn has_forwarded(&self, to: &Destination, core: &Core) -> bool {
+        let Destination::Agent(agent) = to else { return false };
+        let is_redirected = |party: Party| {
+            let outcome = core.leg(party).and_then(|leg| leg.outcome());
+            matches!(outcome.and_then(|outcome| outcome.termination.sip_code), Some(300..=399))
+        };
+        (0..Party::MAX_LEGS)
+            .map(Party)
+            .zip(&self.legs)
+            .rev()
+            .take_while(|(party, _)| is_redirected(*party))
+            .any(|(_, leg)| leg.agent.as_ref() == Some(agent))
+    }
+}
