@@ -97,10 +97,12 @@ impl Sender {
         let sequence = passing.our_sequence.wrapping_add_signed(ahead);
         let later = said.timestamp.wrapping_sub(passing.timestamp);
         let mut timestamp = passing.our_timestamp.wrapping_add(later);
+        let mut marker = is_new || said.marker;
         if ahead > 0 || is_new {
             let mut span = passing.span.saturating_add_signed(ahead).min(MAX_JUMP);
             if !is_new && let Some(resumed) = self.after_jump(&passing, said, samples, now) {
                 (timestamp, span) = (resumed, 0);
+                marker |= resumed != passing.our_end;
             }
             self.passing = Some(Passing {
                 ssrc: said.ssrc,
@@ -120,7 +122,6 @@ impl Sender {
             }
         }
         self.marker = false;
-        let marker = is_new || said.marker;
         Some(Header { marker, payload_type, sequence, timestamp, ssrc: self.ssrc })
     }
 
