@@ -38,6 +38,8 @@ pub(super) struct Due {
     pub(super) at: Instant,
     /// Slots that the shard has left out since its start.
     pub(super) skipped: u64,
+    /// Whether another leg's packets are relayed to this one.
+    pub(super) is_relayed: bool,
 }
 
 /// A leg, owned by its shard.
@@ -268,9 +270,8 @@ impl Leg {
         }
         let codec = flow.agreed.codec;
         let samples = u16::from(flow.agreed.frame_ms()) * SAMPLES_PER_MS;
-        let is_relayed =
-            self.playout.is_none() && (background.is_none() || flow.relay.is_pressing(due.at));
-        if flow.agreed.send && (is_relayed || flow.has_dtmf()) {
+        let carries_key = flow.has_dtmf() || flow.relay.is_pressing(due.at);
+        if flow.agreed.send && (carries_key || due.is_relayed && self.playout.is_none()) {
             let count = |left| meter.passed(left);
             flow.with_relay(&mut self.sockets, buffer, count, |relay, outlet| {
                 relay.flush_if_idle(outlet, due.at);
@@ -309,8 +310,11 @@ impl Leg {
         }
 
         flow.pass_over(due.skipped);
-        let is_supplied =
-            if mixes { flow.relay.is_pressing(due.at) } else { flow.relay.supplies(due.at) };
+        let is_supplied = if mixes {
+            flow.relay.is_pressing(due.at)
+        } else {
+            flow.relay.supplies(due.at) || flow.relay.awaits_audio(due.at)
+        };
         if sent_dtmf || (is_supplied && !plays && filled == 0 && !flow.has_dtmf()) {
             // The peer is sent another leg's packets as they come; in a mix, its keys.
         } else if flow.may_send(due.at) {

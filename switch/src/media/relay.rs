@@ -25,7 +25,8 @@ const PASSED_FOR: Duration = Duration::from_millis(100);
 /// A key that has ended is over after this long: its end packet comes three times.
 const PRESSED_FOR: Duration = Duration::from_millis(70);
 
-/// A key without its end packet is waited for this long, in case the rest is delayed.
+/// Speech that breaks off, or a key without its end packet, is waited for this long, in case the
+/// rest is delayed.
 const STALLED_FOR: Duration = Duration::from_millis(600);
 
 /// The end bit of an event (RFC 4733 §2.3).
@@ -49,6 +50,8 @@ const PACE: Duration = Duration::from_millis(4);
 pub(super) struct Relay {
     /// When a packet was passed on last.
     passed: Option<Instant>,
+    /// The source's last packet was audio.
+    is_speaking: bool,
     /// The key that was passed on last.
     key: Option<Key>,
     tone: KeyTone,
@@ -91,6 +94,7 @@ impl Relay {
     pub(super) fn new() -> Self {
         Self {
             passed: None,
+            is_speaking: false,
             key: None,
             tone: KeyTone::default(),
             packetizer: Packetizer::default(),
@@ -101,6 +105,12 @@ impl Relay {
     /// Whether another leg's packets keep the peer supplied.
     pub(super) fn supplies(&self, now: Instant) -> bool {
         self.passed.is_some_and(|at| now < at + PASSED_FOR) || self.is_pressing(now)
+    }
+
+    /// Whether the source's next audio may only be delayed. Silence in its place would cut into the
+    /// speech, and move the delayed packets ahead of the clock.
+    pub(super) fn awaits_audio(&self, now: Instant) -> bool {
+        self.is_speaking && self.passed.is_some_and(|at| now < at + STALLED_FOR)
     }
 
     /// Whether a key is under way to the peer. Nothing else goes out meanwhile, or its packets would
@@ -128,6 +138,7 @@ impl Relay {
             What::Event => self.event(said, payload, outlet, now),
             What::Other => None,
         };
+        self.is_speaking = matches!(said.what, What::Audio(_));
         if passed.is_some() {
             self.passed = Some(now);
         } else {
@@ -139,13 +150,16 @@ impl Relay {
 
     /// Sends the audio that waits for a full packet, if the source has stopped.
     pub(super) fn flush_if_idle(&mut self, outlet: &mut Outlet<'_>, now: Instant) {
-        if let Some(passed) = self.passed.filter(|passed| now >= *passed + PASSED_FOR) {
+        if let Some(passed) = self.passed.filter(|passed| now >= *passed + PASSED_FOR)
+            && !self.awaits_audio(now)
+        {
             self.flush(outlet, passed);
         }
     }
 
-    /// Drops that audio, because the listener hears something else.
+    /// Drops that audio and stops waiting, because the listener hears something else.
     pub(super) fn discard(&mut self) {
+        self.is_speaking = false;
         self.packetizer.flush(&mut |_, _| ());
     }
 

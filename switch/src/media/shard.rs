@@ -437,9 +437,10 @@ impl Shard {
         while self.schedule.due(self.schedule.next) <= now {
             let slot = self.schedule.next;
             self.schedule.next += 1;
-            let due = Due { at: self.schedule.due(slot), skipped: self.schedule.skipped };
+            let (at, skipped) = (self.schedule.due(slot), self.schedule.skipped);
             self.wheel.take(slot, &mut legs);
             for seat in legs.drain(..) {
+                let due = Due { at, skipped, is_relayed: self.ties.is_passed_to(seat) };
                 let (mut period, mut pressed) = (None, None);
                 let is_mixed = self.mix(seat, slot);
                 let background = is_mixed.then_some(&mut self.mix[..]);

@@ -102,6 +102,11 @@ impl Ties {
         self.places.get(seat as usize).map_or(&[], |place| &place.passed_to)
     }
 
+    /// Whether this seat is passed another's packets.
+    pub(super) fn is_passed_to(&self, seat: u32) -> bool {
+        self.places.get(seat as usize).is_some_and(|place| place.passed_from.is_some())
+    }
+
     /// Whom this seat hears mixed.
     pub(super) fn mixed_for(&self, seat: u32) -> &[u32] {
         self.places.get(seat as usize).map_or(&[], |place| &place.mixed_for)

@@ -118,6 +118,29 @@ fn what_arrives_while_the_shard_stalls_is_recorded() {
 }
 
 #[test]
+fn packets_still_in_the_socket_at_the_end_are_recorded() {
+    for ends_with_leg in [false, true] {
+        let folder = tempfile::tempdir().unwrap();
+        let (file, rig) = (folder.path().join("a.wav"), Rig::new(1));
+        let (leg, mut peer) = connected(&rig, "a");
+        assert!(rig.plane.record(recording(1, &file)));
+        let gate = rig.gate.lock().unwrap();
+        leg.play(PlayId(1), vec![PlayItem::Mark(GATE_MARK)], PlayMode::Once);
+        assert!(matches!(rig.kind(), EventKind::PlayMark { .. }));
+        (0..30).for_each(|_| peer.send(8, &[g711::encoded(6_000, Codec::Pcma); 160]));
+        if ends_with_leg {
+            drop(leg);
+        } else {
+            rig.plane.stop_recording(Owner(7), RecordingId(1));
+        }
+        drop(gate);
+        while !matches!(rig.kind(), EventKind::Recorded { .. }) {}
+        let (first, last, is_whole) = stretch(&samples(&file).0, 6_000);
+        assert_eq!((last + 1 - first, is_whole), (30 * 160, true), "{ends_with_leg}");
+    }
+}
+
+#[test]
 fn a_third_party_is_on_the_right_and_one_who_comes_later_too() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("a.wav");

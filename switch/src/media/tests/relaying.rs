@@ -163,6 +163,36 @@ fn a_listener_gets_its_own_packet_length_and_the_end_of_a_talk_spurt() {
     assert_eq!(heard, [[1; 160], [2; 160]].concat());
 }
 
+#[test]
+fn no_silence_is_inserted_into_relayed_speech_that_stalls() {
+    let rig = Rig::new(2);
+    let (_a, mut peer_a) = rig.connected("a");
+    let b = rig.open("b");
+    let peer_b = Peer::new(b.local());
+    b.hear(vec![LegId::new("a")]);
+    b.connect(peer_b.agreed());
+    peer_b.receive();
+    let find = |code: u8| {
+        let mut packets = std::iter::repeat_with(|| peer_b.receive()).take(1_000);
+        packets.find(|got| got.payload == [code; 160]).unwrap().header
+    };
+    for _ in 0..20 {
+        let start = Instant::now();
+        peer_a.send(8, &[1; 160]);
+        let before = find(1);
+        std::thread::sleep(Duration::from_millis(200));
+        peer_a.send(8, &[2; 160]);
+        let after = find(2);
+        // A try in which the machine paused proves nothing.
+        if start.elapsed() < Duration::from_millis(500) {
+            assert_eq!(after.sequence.wrapping_sub(before.sequence), 1);
+            assert_eq!(after.timestamp.wrapping_sub(before.timestamp), 160);
+            return;
+        }
+    }
+    panic!("no try ran without a pause");
+}
+
 /// The answer had no telephone-event, and a relay has renumbered the end packets.
 #[test]
 fn a_key_with_our_payload_type_and_restamped_ends_counts_once_on_both_legs() {
