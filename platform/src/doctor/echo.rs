@@ -152,6 +152,7 @@ async fn speak(engine: &mut Throwaway, to: SocketAddr) -> anyhow::Result<MediaFi
             | EventKind::EarlyAudioStopped
             | EventKind::Held
             | EventKind::Resumed
+            | EventKind::Forwarded { .. }
             | EventKind::TransferRequested { .. }
             | EventKind::MediaLost { .. }
             | EventKind::Recorded { .. }

@@ -103,7 +103,7 @@ pub enum EventKind {
     Resumed,
     /// A phone sent REFER, which was answered with 202. A trunk's REFER is refused.
     TransferRequested {
-        /// The Refer-To user.
+        /// The Refer-To user. Empty if Replaces names no live call: the transfer has failed then.
         target: String,
         /// The leg that Replaces names. It belongs to the same phone.
         replaces: Option<LegId>,

@@ -154,6 +154,7 @@ fn only_tells(kind: &EventKind) -> bool {
         | EventKind::MediaLost { .. }
         | EventKind::Held
         | EventKind::Resumed
+        | EventKind::Forwarded { .. }
         | EventKind::TransferRequested { .. }
         | EventKind::Ended { .. }
         | EventKind::Reaped { .. } => false,

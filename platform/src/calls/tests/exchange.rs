@@ -130,6 +130,7 @@ impl Exchange {
                 | Command::Reconnect { .. }
                 | Command::SendDtmf { .. }
                 | Command::TransferResult { .. }
+                | Command::Identify { .. }
                 | Command::Tap { .. }
                 | Command::AwaitKeys { .. } => Vec::new(),
             }

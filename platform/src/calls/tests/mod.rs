@@ -41,6 +41,7 @@ fn obliging(command: &engine::Command) -> Vec<engine::EventKind> {
         | engine::Command::Reconnect { .. }
         | engine::Command::SendDtmf { .. }
         | engine::Command::TransferResult { .. }
+        | engine::Command::Identify { .. }
         | engine::Command::Tap { .. }
         | engine::Command::AwaitKeys { .. }
         | engine::Command::Reap { .. } => Vec::new(),

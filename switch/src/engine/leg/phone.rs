@@ -330,7 +330,7 @@ impl Leg {
         }
     }
 
-    /// Reports a transfer, or fails it if Replaces does not name another live call of this phone.
+    /// Reports a transfer, and fails it if Replaces does not name another live call of this phone.
     pub(super) fn on_transfer(&mut self, target: ReferTo) -> Vec<Output> {
         let mut out = Vec::new();
         let (Some(phone), Some(call)) = (&self.phone, &mut self.call) else { return out };
@@ -339,11 +339,12 @@ impl Leg {
             (id == phone.id && leg != self.report.leg && self.core.registry.is_live(&leg))
                 .then_some(leg)
         });
+        let mut user = target.user;
         if target.replaces.is_some() && replaces.is_none() {
             call.finish_transfer(481, Instant::now(), &mut out);
-        } else {
-            self.report.deliver(EventKind::TransferRequested { target: target.user, replaces });
+            user.clear();
         }
+        self.report.deliver(EventKind::TransferRequested { target: user, replaces });
         out
     }
 }

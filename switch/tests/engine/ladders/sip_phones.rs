@@ -213,13 +213,14 @@ async fn transfers_are_reported_and_their_results_notified() {
     notified(&mut phone, "486");
     phone.send("REFER", 2, &replaces("unknown"), "");
     notified(&mut phone, "481");
+    rig.until("Transfer  None").await;
     phone.send("REFER", 3, &replaces(&consultation.dialog.local_tag), "");
     rig.until("Transfer 1003 Some(CA2)").await;
     rig.send(Command::TransferResult { leg: rig.leg.clone(), code: 200 });
     rig.hang_up(HangUpWhy::Normal);
     notified(&mut phone, "200");
     phone.confirm("BYE");
-    assert_eq!(rig.count("Transfer").0, 2);
+    assert_eq!(rig.count("Transfer").0, 3);
 }
 
 #[tokio::test(flavor = "multi_thread")]

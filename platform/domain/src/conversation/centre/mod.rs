@@ -37,6 +37,8 @@ use crate::{ApplicationId, Micros};
 const SILENT_CALLER_MS: u32 = 3_600_000;
 /// How long an agent hears the busy tone after their call has failed.
 const BUSY_TONE_MS: u32 = 2_000;
+/// The switch needs 2 s to give up a silent phone and call the agent's next one.
+const PHONE_NO_REPLY_MS: u32 = 2_500;
 
 #[derive(Debug)]
 pub(super) struct Centre {
@@ -314,10 +316,15 @@ impl Centre {
     ) -> Party {
         let party = core.next_party().expect("callers check the limit of legs");
         let is_inbound = info.is_inbound;
+        let no_reply_ms = match target {
+            Target::Phone { .. } => self.dial.no_reply_ms.max(PHONE_NO_REPLY_MS),
+            Target::Incoming | Target::Number { .. } => self.dial.no_reply_ms,
+        };
         self.legs.push(info.clone());
         core.put(Effect::NewLeg { party, target, info });
         let options = DialOptions {
             ring_ms: ring_s.map_or(self.dial.ring_ms, |seconds| seconds * 1_000),
+            no_reply_ms,
             ..self.dial
         };
         if is_inbound {

@@ -232,17 +232,24 @@ impl Task<'_> {
 
     /// Translates what a SIP phone's own keys do.
     pub(crate) fn phone_message(&self, party: Party, event: &EventKind) -> Option<Message> {
-        let routing = &self.centre.as_ref()?.account.routing;
+        let account = &self.centre.as_ref()?.account;
+        // A phone may name a colleague by their SIP user, `1002.<account sid>`.
+        let dialled = |user: &str| {
+            let number =
+                user.strip_suffix(account.id.as_str()).and_then(|user| user.strip_suffix('.'));
+            account.routing.dialled(number.unwrap_or(user))
+        };
         Some(match event {
             EventKind::Held => Message::PhoneHold(party, true),
             EventKind::Resumed => Message::PhoneHold(party, false),
-            EventKind::TransferRequested { replaces: Some(_), .. } => {
-                Message::Refer(party, Some(CallControl::ConsultComplete))
+            EventKind::TransferRequested { replaces: Some(replaced), .. } => {
+                let is_ours = self.legs.iter().any(|leg| leg.id == *replaced);
+                Message::Refer(party, is_ours.then_some(CallControl::ConsultComplete))
             }
             EventKind::TransferRequested { target, .. } => {
-                Message::Refer(party, routing.dialled(target).map(CallControl::Transfer))
+                Message::Refer(party, dialled(target).map(CallControl::Transfer))
             }
-            EventKind::Forwarded { target } => Message::Forwarded(party, routing.dialled(target)?),
+            EventKind::Forwarded { target } => Message::Forwarded(party, dialled(target)?),
             _ => return None,
         })
     }
