@@ -50,7 +50,7 @@ const BOTH_DATABASES: &[(&str, &[&str])] = &[
     ("crash_batch", &[]),
     ("crash_campaign", &[]),
     ("inbound", &["is_recorded", "voicemail", "same_agent", "crash"]),
-    ("agents", &["wraps_up", "campaign"]),
+    ("agents", &["wraps_up", "campaign", "own_time"]),
     ("streams", &["outbound"]),
     ("sip_phones", &["restart"]),
 ];

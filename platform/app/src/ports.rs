@@ -12,7 +12,7 @@ use std::pin::Pin;
 use tokio::io::AsyncRead;
 use tokio::sync::broadcast::Receiver;
 use yunling_domain::centre::acd::{AgentView, QueueView};
-use yunling_domain::centre::operation::Operation;
+use yunling_domain::centre::operation::Action;
 use yunling_domain::centre::{Destination, Name, ivr};
 pub use yunling_domain::conversation::ConversationPhase;
 use yunling_domain::conversation::{AddRefusal, CallStatus, LegOutcome, Party};
@@ -385,7 +385,7 @@ pub trait Centre: Send + Sync + 'static {
         &'a self,
         agent: &'a AgentRef,
         page: Option<&'a str>,
-        operation: Operation,
+        action: Action,
     ) -> Operating<'a>;
     /// Whether this node takes an account's new queue calls.
     fn runs(&self, account: &AccountId) -> bool;

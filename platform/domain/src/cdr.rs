@@ -9,6 +9,7 @@ use serde::Serialize;
 
 use crate::Micros;
 use crate::call_outcome::CallOutcome;
+use crate::call_quality::Mos;
 use crate::callback::duration_s;
 
 /// What is known of a conversation that is over.
@@ -86,6 +87,10 @@ pub struct CdrLegFacts<'a> {
     pub queue: Option<&'a str>,
     /// Additive `noMedia`.
     pub no_media: bool,
+    /// Additive `mos`.
+    pub mos: Option<Mos>,
+    /// Additive `disposition`.
+    pub disposition: Option<&'a str>,
 }
 
 /// A call detail record.
@@ -162,6 +167,12 @@ pub struct CdrLegObject {
     /// `1` if it was answered but no media arrived; otherwise left out.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub no_media: Option<String>,
+    /// The estimated MOS; left out if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mos: Option<String>,
+    /// The disposition that this leg's agent chose; left out if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub disposition: Option<String>,
 }
 
 impl CdrObject {
@@ -216,6 +227,8 @@ impl CdrLegObject {
             agent_no: text_of(leg.agent),
             queue: text_of(leg.queue),
             no_media: leg.no_media.then(|| "1".to_owned()),
+            mos: leg.mos.map(|mos| mos.to_string()),
+            disposition: leg.disposition.map(str::to_owned),
         }
     }
 }
@@ -250,6 +263,8 @@ mod tests {
             agent: None,
             queue: None,
             no_media: false,
+            mos: None,
+            disposition: None,
         }
     }
 

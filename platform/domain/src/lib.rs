@@ -9,6 +9,7 @@ pub mod batch;
 pub mod calendar;
 pub mod call_cause;
 pub mod call_outcome;
+pub mod call_quality;
 pub mod callback;
 pub mod campaign;
 pub mod cdr;

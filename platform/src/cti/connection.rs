@@ -17,7 +17,7 @@ use yunling_app::ports::AgentRef;
 use yunling_app::requests::json_body;
 use yunling_app::{AppError, agents};
 use yunling_domain::centre::acd::{Activity, AgentView};
-use yunling_domain::centre::operation::{Operation, Params};
+use yunling_domain::centre::operation::{Action, Params};
 use yunling_domain::{Lang, error_code};
 
 use super::{Endpoint, Handshake, Server, limits, send};
@@ -231,17 +231,25 @@ impl Connection {
     fn describe(&self, view: &AgentView, base_url: &str) -> Value {
         let (app, agent @ AgentRef { account, application, number }) =
             (&self.hub.app, &self.session.agent);
+        let (snapshot, now) = (&self.subscription.snapshot, app.clock().now());
+        // Wrap-up continues while a direct call rings.
+        let wrap_up_until = snapshot
+            .wrap_up_until
+            .filter(|_| matches!(view.activity, Activity::WrapUp | Activity::Ringing));
+        let is_wrapping_up = view.activity == Activity::WrapUp || wrap_up_until.is_some();
+        let status_ms = now.ms_since(snapshot.status_since.unwrap_or(view.since));
         let (work_status, pause_cause) =
             match view.sign_in.as_ref().map(|sign_in| sign_in.pause.as_deref()) {
                 None => ("0", ""),
-                Some(_) if view.activity == Activity::WrapUp => ("2", "wrapup"),
+                Some(_) if is_wrapping_up => ("2", "wrapup"),
                 Some(Some(cause)) => ("2", cause),
                 Some(None) => ("1", ""),
             };
-        self.with_credentials(json!({
+        let mut data = self.with_credentials(json!({
             "phoneType": view.sign_in.as_ref().map_or(view.agent.phone, |sign_in| sign_in.phone).code(),
             "workStatus": work_status,
             "pauseCause": pause_cause,
+            "statusSeconds": (status_ms.max(0) / 1_000).to_string(),
             "agentName": view.agent.name.as_deref().unwrap_or_default(),
             "pstnNumber": view.agent.pstn_number.as_ref().map_or("", |number| number.national()),
             "sipNumber": format!("{number}.{account}"),
@@ -250,7 +258,18 @@ impl Connection {
             "stream": self.subscription.stream,
             "seq": self.subscription.seq.to_string(),
             "isReplayed": flag(self.subscription.is_replayed),
-        }))
+        }));
+        if let Some(until) = wrap_up_until {
+            let left_ms = until.ms_since(now).max(0).unsigned_abs();
+            data["wrapUpSeconds"] = json!(left_ms.div_ceil(1_000).to_string());
+        }
+        if let Some(event) = &snapshot.last_call {
+            data["lastCall"] = json!(event.data(self.encrypts).to_string());
+        }
+        if let Some(disposition) = &snapshot.last_disposition {
+            data["lastDisposition"] = json!(disposition);
+        }
+        data
     }
 
     fn with_credentials(&self, mut data: Value) -> Value {
@@ -337,11 +356,10 @@ impl Connection {
                 Ok(json!({}))
             }
             _ => {
-                let (operation, who) =
-                    (Operation::parse(&op, Params(&params))?, format!("agent {}", agent.number));
+                let (action, who) =
+                    (Action::parse(&op, Params(&params))?, format!("agent {}", agent.number));
                 let conversation =
-                    agents::operate(&self.hub.app, agent, &who, Some(&self.page), operation)
-                        .await?;
+                    agents::operate(&self.hub.app, agent, &who, Some(&self.page), action).await?;
                 Ok(conversation.map_or(json!({}), |id| json!({ "conversationSid": id })))
             }
         }

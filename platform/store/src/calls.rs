@@ -4,6 +4,7 @@ use sea_orm::{
     QuerySelect, sea_query::Expr,
 };
 use serde_json::Value;
+use yunling_domain::call_quality::Mos;
 use yunling_domain::campaign::PastCall;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId, Micros, RequestId};
@@ -76,6 +77,8 @@ pub struct Cdr {
     pub role: Option<String>,
     /// It was answered, but no media arrived.
     pub no_media: bool,
+    /// The estimated audio quality.
+    pub mos: Option<Mos>,
 }
 
 impl Cdr {
@@ -163,6 +166,7 @@ impl TryFrom<Model> for Cdr {
             queue: row.queue,
             role: row.role,
             no_media: row.no_media.unwrap_or(false),
+            mos: row.mos.map(|mos| narrow(mos.into(), "mos").map(Mos)).transpose()?,
         })
     }
 }
@@ -223,6 +227,7 @@ fn row(account: &AccountId, record: &Cdr) -> ActiveModel {
         queue: Set(record.queue.clone()),
         role: Set(record.role.clone()),
         no_media: Set(Some(record.no_media)),
+        mos: Set(record.mos.map(|mos| mos.0.cast_signed())),
     }
 }
 

@@ -13,15 +13,15 @@ pub const JOB_SCHEMA: &str = "apalis";
 #[rustfmt::skip]
 pub const TABLES: &[&str] = &[
     "agent_period", "api_request", "attempt", "audit", "batch", "batch_number", "batch_result",
-    "call", "call_count", "call_tally", "campaign", "campaign_call", "campaign_line",
-    "campaign_number", "campaign_rejected", "cdr_export", "cdr_export_schedule", "click",
-    "cluster_state", "commit_receipt",
+    "call", "call_count", "call_disposition", "call_tally", "campaign", "campaign_call",
+    "campaign_line", "campaign_number", "campaign_rejected", "cdr_export", "cdr_export_schedule",
+    "click", "cluster_state", "commit_receipt",
     "conversation", "credential", "delivery", "delivery_attempt", "do_not_call", "endpoint",
     "flow_version", "id_mark", "idempotency", "invitation", "job_failure", "job_figure", "job_run",
     "letter", "media_blob", "meta", "node_lease", "queue_call", "queue_visit", "recording",
     "registration", "request", "resource", "seaql_migrations", "session", "signing_key",
     "sip_trace", "talk", "trace_context", "trunk_state", "user_fact", "user_identity",
-    "voicemail",
+    "visit_share", "voicemail",
 ];
 
 /// The comment on each of [`TABLES`], by which a restore recognises those of a later release.

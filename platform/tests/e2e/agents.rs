@@ -1,6 +1,8 @@
 //! Agents on PSTN phones, controlled through the REST API, and outbound calls into a queue. Event
 //! sequences are those of docs/spec/CONTACT-CENTRE.md.
 
+mod attribution;
+
 use reqwest::Method;
 use serde_json::{Value, json};
 
@@ -90,8 +92,9 @@ async fn an_agent_holds_consults_confers_and_wraps_up() {
     caller.hang_up().await;
     let wrap_up = json!({ "workStatus": "pause", "pauseCause": "wrapup", "wrapupTime": "1" });
     assert_has(&a.expect("completed/2 completed").await, wrap_up);
-    a.act_with("disposition", json!({ "disposition": "已解决" })).await;
     a.expect("autoReady").await;
+    a.act_with("disposition", json!({ "disposition": "已解决" })).await;
+    a.expect("cti.disposition").await;
     queue_totals(world, |total| {
         total["wrapUpMs"].as_i64() > Some(0) && total["holdMs"].as_i64() > Some(0)
     })

@@ -275,7 +275,10 @@ async fn an_answered_call_without_media_is_flagged() {
     gateway.confirm("BYE").await;
     result(world, &notice).await;
     let record = world.api.get(&format!("/api/v1/cdrs/{}", notice.call_id)).await.body;
-    assert_has(&record, json!({ "result": "0", "cdrs": [{ "noMedia": "1" }] }));
+    assert_has(&record, json!({ "result": "0", "cdrs": [{ "noMedia": "1", "mos": "1.00" }] }));
+    assert_eq!(world.api.get("/api/v1/cdrs?quality=poor").await.body["cdrs"], json!([record]));
+    let call = world.api.get(&format!("/api/v1/calls/{}", notice.call_id)).await.body;
+    assert_eq!(call["mos"], 1.0);
     let talk = Talk::of(world, record["conversationSid"].as_str().unwrap());
     assert_eq!(talk.timeline("no_media").await.len(), 1);
 }

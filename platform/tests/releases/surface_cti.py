@@ -28,6 +28,7 @@ PLAIN_OPERATIONS = (
 REQUESTS: list[tuple[str, dict[str, str]]] = [
     *((op, {}) for op in [*PLAIN_OPERATIONS.split(), UNKNOWN]),
     ("attach", {"hasAudio": "0", "isHidden": "0"}),
+    ("microphone", {"isAvailable": "1"}),
     ("pause", {"pauseCause": "lunch", "description": "lunch", UNKNOWN: "1"}),
     ("callOut", {"userNumber": CUSTOMER, "userData": "data"}),
     *((op, {"agentNo": AGENT}) for op in ("transfer", "consult", "monitor", "whisper", "barge")),
@@ -36,6 +37,8 @@ REQUESTS: list[tuple[str, dict[str, str]]] = [
     ("transfer", {"flow": "hotline"}),
     ("sendDtmf", {"digits": "1"}),
     ("disposition", {"disposition": "待跟进"}),
+    *((op, {"conversationSid": UNKNOWN}) for op in ("answer", "hangup", "holdCall")),
+    ("disposition", {"disposition": "待跟进", "conversationSid": UNKNOWN}),
     # Last, because the other requests must find the agent signed off.
     ("login", {"phoneType": "2", "workStatus": "2"}),
 ]
@@ -57,6 +60,7 @@ def record(binary: Path) -> str:
         transcript.provoke_errors()
         transcript.exceed_connections(tokens[SUPERVISOR])
         transcript.make_calls()
+        transcript.reopen_page(tokens[AGENT])
         transcript.probe_auth(tokens[SIGNED_OFF])
         transcript.probe_requests()
         transcript.wait(AGENT, "a heartbeat", lambda message: message["type"] == "ping")
@@ -94,7 +98,11 @@ def _create_supervisor(api: Client) -> None:
 def _create_agent(api: Client, agent: str) -> str:
     """Returns a browser token, which is faster to check than a password."""
     document = {"number": agent, "phone": "pstn", "pstn_number": f"13900{agent}00"}
-    extra = {SUPERVISOR: {"user": SUPERVISOR_USER}, SIGNED_OFF: {"password": PASSWORD}}
+    extra: dict[str, dict[str, Any]] = {
+        AGENT: {"queues": {"sales": 1}},
+        SUPERVISOR: {"user": SUPERVISOR_USER},
+        SIGNED_OFF: {"password": PASSWORD},
+    }
     api.put(f"agents/{agent}", document | extra.get(agent, {}))
     path = f"applications/{APPLICATION}/browser-tokens"
     return str(api.basic(TOKEN).post(path, {"agentNo": agent})["token"])
@@ -186,6 +194,8 @@ class _Transcript:
         self.refuse("target-unavailable", page.request("transfer", agentNo=SIGNED_OFF))
         for op in ("holdCall", "retrieveCall", "mute", "unmute"):
             page.perform(op)
+        page.perform("disposition", disposition="待跟进")
+        self.event(AGENT, "disposition")
         supervisor.perform("monitor", agentNo=AGENT)
         self.event(SUPERVISOR, "supervise", state="connected")
         supervisor.perform("hangup")
@@ -203,7 +213,7 @@ class _Transcript:
 
     def probe_auth(self, token: str) -> None:
         base = identity(SIGNED_OFF, "probe-page")
-        data = self.replies["auth"] = self.authenticate(base | {"token": token})["data"]
+        data = self.authenticate(base | {"token": token})["data"]
         resume = {"resumeToken": data["resumeToken"], "stream": data["stream"], "after": "0"}
         for params in ({"pwd": PASSWORD}, {"token": token}, resume | {"encryptNumber": "true"}):
             if self.authenticate(base | params)["statusCode"] == SUCCESS:
@@ -212,6 +222,11 @@ class _Transcript:
         messages = {self.authenticate({"lang": lang})["statusMsg"] for lang in ("zh", "en")}
         if len(messages) == 2:
             self.parameters.add("auth.lang")
+
+    def reopen_page(self, token: str) -> None:
+        """During wrap-up, the reply to `auth` has all of its fields."""
+        params = identity(AGENT, "reopened-page") | {"token": token}
+        self.replies["auth"] = self.authenticate(params)["data"]
 
     def probe_requests(self) -> None:
         for op, params in REQUESTS:

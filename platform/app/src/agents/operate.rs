@@ -5,7 +5,7 @@ use std::sync::Arc;
 use serde_json::{Value, json};
 use yunling_domain::centre::Agent;
 use yunling_domain::centre::acd::{AgentView, QueueView};
-use yunling_domain::centre::operation::{BadParam, Operation, Params, Refused};
+use yunling_domain::centre::operation::{Action, BadParam, Operation, Params, Refused};
 use yunling_domain::{AccountId, ConversationId, Number, error_code};
 use yunling_store::audit::AuditEntry;
 use yunling_store::{Lane, StoreError};
@@ -102,10 +102,10 @@ pub async fn operate(
     agent: &AgentRef,
     who: &str,
     page: Option<&str>,
-    operation: Operation,
+    action: Action,
 ) -> Result<Option<ConversationId>, AppError> {
     let centre = centre(app)?;
-    match &operation {
+    match &action.operation {
         Operation::Supervise { .. } if !is_supervisor(app, agent) => return Err(forbidden()),
         Operation::Supervise { mode, agent: target } => {
             // Audited first, so that nobody listens without a record.
@@ -123,7 +123,7 @@ pub async fn operate(
             )
             .await?;
             let target = target.clone();
-            let result = centre.operate(agent, page, operation).await;
+            let result = centre.operate(agent, page, action).await;
             if let Err(error) = &result {
                 let detail = json!({ "agentNo": agent.number, "code": error.code.number });
                 audit(app, &agent.account, who, "supervision_refused", &target, detail).await?;
@@ -133,7 +133,7 @@ pub async fn operate(
         Operation::CallOut { .. } => app.takes_requests()?,
         _ => {}
     }
-    centre.operate(agent, page, operation).await
+    centre.operate(agent, page, action).await
 }
 
 /// Performs an operation through the REST API. A user acts as their own agent; a supervisor may
@@ -148,13 +148,13 @@ pub async fn operate_as(
     let directory = app.directory();
     let account = directory.account(caller.account()).ok_or_else(unknown)?;
     let config = account.routing.agents.get(number).ok_or_else(unknown)?;
-    let operation = Operation::parse(action, params).map_err(|error| {
+    let parsed = Action::parse(action, params).map_err(|error| {
         if error.field == "op" { BadParam { field: "action".to_owned(), ..error } } else { error }
     })?;
-    if matches!(operation, Operation::Supervise { .. }) {
+    if matches!(parsed.operation, Operation::Supervise { .. }) {
         caller.scopes().may_listen()?;
     }
-    let is_status = matches!(operation, Operation::Status(_));
+    let is_status = matches!(parsed.operation, Operation::Status(_));
     let user = caller.user().map(|user| &user.user);
     let is_own = user.is_some_and(|user| {
         user.account == account.id && config.user.as_deref() == Some(&*user.email)
@@ -164,7 +164,7 @@ pub async fn operate_as(
     }
     app.forward_to_centre(&account.id, Some(number)).await?;
     let agent = agent_ref(app, account, config, params.text("appSid", 64)?)?;
-    let conversation = operate(app, &agent, caller.who(), None, operation).await?;
+    let conversation = operate(app, &agent, caller.who(), None, parsed).await?;
     if is_status && !is_own {
         audit(app, &account.id, caller.who(), action, number, json!({})).await?;
     }

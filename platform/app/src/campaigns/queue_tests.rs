@@ -7,7 +7,7 @@ use parking_lot::Mutex;
 use yunling_domain::call_cause::CallCause;
 use yunling_domain::campaign::{NumberResult, Variables};
 use yunling_domain::centre::acd::{AgentView, QueueView};
-use yunling_domain::centre::operation::Operation;
+use yunling_domain::centre::operation::Action;
 use yunling_domain::conversation::centre::{LegInfo, LegRole};
 use yunling_domain::conversation::{ByeType, EndedBy, Ending, Party, Summary};
 use yunling_domain::{AccountId, CallId, ConversationId, Fault};
@@ -41,7 +41,7 @@ impl Centre for OneQueue {
     fn queues(&self, _: &AccountId) -> Vec<QueueView> {
         vec![self.0.lock().clone()]
     }
-    fn operate<'a>(&'a self, _: &'a AgentRef, _: Option<&'a str>, _: Operation) -> Operating<'a> {
+    fn operate<'a>(&'a self, _: &'a AgentRef, _: Option<&'a str>, _: Action) -> Operating<'a> {
         unreachable!("campaigns only read queues")
     }
     fn agent(&self, _: &AccountId, _: &str) -> Option<AgentView> {

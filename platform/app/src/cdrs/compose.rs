@@ -11,6 +11,7 @@ use yunling_domain::cdr::{CdrEnding, CdrFacts, CdrLegFacts, CdrObject};
 use yunling_domain::conversation::ByeType;
 use yunling_domain::{AccountId, CallId, ConversationId, RequestId};
 use yunling_store::calls::{self, Cdr};
+use yunling_store::centre::dispositions::{self, Dispositions};
 use yunling_store::recordings::Recording;
 use yunling_store::{RequestKind, StoreError, campaigns, clicks, requests, talks};
 
@@ -54,6 +55,7 @@ pub(crate) struct Around {
     user_data: HashMap<RequestId, String>,
     /// Of calls of campaigns whose rows have their own.
     own_user_data: HashMap<CallId, String>,
+    dispositions: HashMap<ConversationId, Dispositions>,
 }
 
 /// The records of the conversations for which `rows` stand, in their order.
@@ -124,7 +126,9 @@ pub(crate) fn records(
             legs: legs
                 .iter()
                 .zip(&numbers)
-                .map(|(leg, (from, to))| leg_facts(leg, from, to))
+                .map(|(leg, (from, to))| {
+                    leg_facts(leg, from, to, around.dispositions.get(conversation))
+                })
                 .collect(),
             zone,
         });
@@ -142,7 +146,13 @@ pub(crate) const fn answered(bye_type: ByeType) -> bool {
 }
 
 /// What a record tells of a leg, with its numbers as the reader may see them.
-pub(crate) fn leg_facts<'a>(leg: &'a Cdr, from: &'a str, to: &'a str) -> CdrLegFacts<'a> {
+pub(crate) fn leg_facts<'a>(
+    leg: &'a Cdr,
+    from: &'a str,
+    to: &'a str,
+    dispositions: Option<&'a Dispositions>,
+) -> CdrLegFacts<'a> {
+    let answered_by = leg.agent.as_ref().filter(|_| leg.answered_at.is_some());
     CdrLegFacts {
         seq: leg.leg,
         call: leg.call_id.as_str(),
@@ -158,6 +168,8 @@ pub(crate) fn leg_facts<'a>(leg: &'a Cdr, from: &'a str, to: &'a str) -> CdrLegF
         agent: leg.agent.as_deref(),
         queue: leg.queue.as_deref(),
         no_media: leg.no_media,
+        mos: leg.mos,
+        disposition: answered_by.and_then(|agent| dispositions?.get(agent)).map(String::as_str),
     }
 }
 
@@ -200,6 +212,10 @@ pub(crate) async fn look_around(
     let firsts: Vec<&CallId> =
         firsts.filter(|leg| leg.kind == RequestKind::Campaign).map(|leg| &leg.call_id).collect();
     around.own_user_data.extend(campaigns::user_data(reader, account, &firsts).await?);
+    let with_agents =
+        around.legs.iter().filter(|(_, legs)| legs.iter().any(|leg| leg.agent.is_some()));
+    let with_agents: Vec<&ConversationId> = with_agents.map(|(id, _)| id).collect();
+    around.dispositions = dispositions::of_conversations(reader, account, &with_agents).await?;
     let reasons = talks::reasons(reader, account, &ids).await?;
     around.reasons = reasons.into_iter().map(|(id, by, reason)| (id, (by, reason))).collect();
     if sight.recordings {

@@ -54,8 +54,12 @@ pub async fn report(
         report.total.add(&group);
         summary.total.add(&group);
         summary.intervals.entry(Micros(group.starts_at)).or_default().add(&group);
-        if let Some(disposition) = group.disposition {
-            *summary.dispositions.entry(disposition).or_default() += group.visits;
+    }
+    let chosen =
+        reports::dispositions(app.store().reader(), account, &report.window.range, queue).await?;
+    for (queue, disposition, count) in chosen {
+        if let Some(summary) = report.queues.get_mut(&queue) {
+            summary.dispositions.insert(disposition, count);
         }
     }
     Ok(report)

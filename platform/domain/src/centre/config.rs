@@ -1,7 +1,7 @@
 //! Queues and agents as calls use them: the stored documents with their defaults applied.
 #![expect(missing_docs, reason = "the resource documents describe each field")]
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use chrono_tz::Tz;
@@ -53,6 +53,20 @@ impl Routing {
             Destination::Agent(name) => self.agents.contains_key(name),
             Destination::Number(_) => true,
         }
+    }
+
+    /// The dispositions that an agent may give a call: its queue's, else those of all their queues.
+    pub fn dispositions(&self, agent: &str, queue: Option<&str>) -> Vec<&str> {
+        let queues = match queue.and_then(|name| self.queues.get(name)) {
+            Some(queue) => vec![queue],
+            None => {
+                let own = self.agents.get(agent).into_iter().flat_map(|agent| agent.queues.keys());
+                own.filter_map(|name| self.queues.get(name)).collect()
+            }
+        };
+        let mut seen = BTreeSet::new();
+        let all = queues.into_iter().flat_map(|queue| &queue.dispositions).map(String::as_str);
+        all.filter(|disposition| seen.insert(*disposition)).collect()
     }
 
     /// What a phone means by the digits or name that it dialled.

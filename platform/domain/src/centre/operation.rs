@@ -5,12 +5,32 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::centre::{Destination, Name, PhoneType};
-use crate::{Number, error_code};
+use crate::{ConversationId, Number, error_code};
 
 const MAX_NAME_BYTES: usize = 64;
 const MAX_TEXT_BYTES: usize = 256;
 const MAX_CAUSE_CHARS: usize = 64;
 const MAX_DIGITS: usize = 32;
+
+/// An operation, and the call that it is meant for.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Action {
+    pub operation: Operation,
+    /// If given, the operation applies to no other call.
+    pub conversation: Option<ConversationId>,
+}
+
+impl Action {
+    /// Reads an operation by its published name, with its `conversationSid`.
+    pub fn parse(name: &str, params: Params<'_>) -> Result<Self, BadParam> {
+        let operation = Operation::parse(name, params)?;
+        let conversation = match operation {
+            Operation::Status(_) | Operation::CallOut { .. } => None,
+            _ => params.text("conversationSid", MAX_NAME_BYTES)?,
+        };
+        Ok(Self { operation, conversation: conversation.map(|id| ConversationId::new(id.trim())) })
+    }
+}
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -23,6 +23,8 @@ fn sample() -> CdrFacts<'static> {
         agent: None,
         queue: None,
         no_media: false,
+        mos: None,
+        disposition: None,
     };
     let callee = CdrLegFacts {
         seq: 1,

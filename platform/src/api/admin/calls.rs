@@ -10,6 +10,7 @@ use yunling_app::auth::ReadCalls;
 use yunling_app::cdrs;
 use yunling_app::cdrs::get_call::CallView;
 use yunling_app::{App, AppError, conversations};
+use yunling_domain::call_quality::Mos;
 use yunling_domain::error_code::{BAD_NUMBER, BAD_PARAMETER, INTERNAL};
 use yunling_domain::event::ConversationEvent;
 use yunling_domain::{ApplicationId, CallId, ConversationId, Number, RequestId};
@@ -81,6 +82,9 @@ struct Call {
     /// Media statistics.
     #[oai(skip_serializing_if_is_none)]
     figures: Option<Any<Value>>,
+    /// The estimated mean opinion score (ITU-T G.107) of an answered call, from 1 to 4.5.
+    #[oai(skip_serializing_if_is_none)]
+    mos: Option<f64>,
     /// In a contact-centre call: `customer`, `handler` (talked to or dialled the customer), `offered`
     /// (only rung or consulted) or `supervisor`.
     #[oai(skip_serializing_if_is_none)]
@@ -118,6 +122,7 @@ impl From<Cdr> for Call {
             input_key: record.input_key,
             rule: record.rule,
             figures: record.figures.map(Any),
+            mos: record.mos.map(Mos::value),
             role: record.role,
             agent_no: record.agent,
             queue: record.queue,
@@ -153,6 +158,7 @@ impl From<Attempt> for Call {
             input_key: None,
             rule: queued.rule,
             figures: None,
+            mos: None,
             role: info.map(|info| info.role.name().to_owned()),
             agent_no: info.and_then(|info| info.agent.as_deref()).map(str::to_owned),
             queue: info.and_then(|info| info.queue.as_deref()).map(str::to_owned),

@@ -58,6 +58,16 @@ pub(super) struct Conditions {
     /// Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller.
     #[oai(skip_serializing_if_is_none)]
     pub(super) from_suffix: Option<String>,
+    /// Filter by any leg's audio quality.
+    #[oai(skip_serializing_if_is_none)]
+    pub(super) quality: Option<Quality>,
+}
+
+/// Audio quality. `poor` means a low `mos`, including an answered leg without media.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Enum)]
+#[oai(rename = "CdrQuality", rename_all = "snake_case")]
+pub(super) enum Quality {
+    Poor,
 }
 
 /// How a conversation turned out. `not_connected` means that one party was on the line and was never
@@ -159,6 +169,7 @@ impl Conditions {
             user_data: search_text("userData", self.user_data)?,
             to_suffix: suffix("toSuffix", self.to_suffix)?,
             from_suffix: suffix("fromSuffix", self.from_suffix)?,
+            poor_quality: self.quality == Some(Quality::Poor),
             to_number: number("to", self.to)?,
             masked_numbers: false,
             from_number: number("from", self.from)?,
@@ -194,6 +205,7 @@ pub(super) fn described(filter: &CdrFilter) -> serde_json::Value {
         "userData": filter.user_data,
         "toSuffix": filter.to_suffix,
         "fromSuffix": filter.from_suffix,
+        "quality": filter.poor_quality.then_some("poor"),
         "since": filter.started.from.map(shown),
         "until": filter.started.to.map(shown),
     });

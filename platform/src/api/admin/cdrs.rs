@@ -16,7 +16,7 @@ use yunling_store::exports::ExportFormat;
 use super::Problem;
 use super::body::JsonBody;
 use super::caller::Caller;
-use super::cdr_conditions::{CallType, Cause, Conditions, Outcome};
+use super::cdr_conditions::{CallType, Cause, Conditions, Outcome, Quality};
 use super::cdr_exports::CdrExport;
 use super::once::{OnceAnswer, keyed};
 use super::query::{page, shown};
@@ -87,6 +87,13 @@ struct CallDetailLeg {
     /// `1` if the call was answered but no media arrived from this party; otherwise left out.
     #[oai(skip_serializing_if_is_none)]
     no_media: Option<String>,
+    /// The estimated mean opinion score (ITU-T G.107), from `1.00` to `4.50`. Left out if the leg was
+    /// not answered or not measured.
+    #[oai(skip_serializing_if_is_none)]
+    mos: Option<String>,
+    /// The disposition that this leg's agent chose. Left out if there is none.
+    #[oai(skip_serializing_if_is_none)]
+    disposition: Option<String>,
 }
 
 impl From<CdrObject> for CallDetailRecord {
@@ -130,6 +137,8 @@ impl From<CdrLegObject> for CallDetailLeg {
             agent_no: leg.agent_no,
             queue: leg.queue,
             no_media: leg.no_media,
+            mos: leg.mos,
+            disposition: leg.disposition,
         }
     }
 }
@@ -185,9 +194,9 @@ impl CdrsApi {
     ///
     /// Returns a page of the account's ended conversations of all types, newest first. Each appears
     /// once, at its first matching leg. Filters are combined with AND. `requestId`, `to`, `agent`,
-    /// `queue`, `from`, `application`, `userData` and the time range use an index. Other filters scan
-    /// up to 50,000 records per page; `scannedUntil` shows where the scan stopped, and `nextCursor`
-    /// continues it. No total is returned. Requires the `calls:read` scope.
+    /// `queue`, `quality`, `from`, `application`, `userData` and the time range use an index. Other
+    /// filters scan up to 50,000 records per page; `scannedUntil` shows where the scan stopped, and
+    /// `nextCursor` continues it. No total is returned. Requires the `calls:read` scope.
     #[oai(
         path = "/api/v1/cdrs",
         method = "get",
@@ -250,6 +259,8 @@ impl CdrsApi {
         /// Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller.
         #[oai(name = "fromSuffix")]
         from_suffix: Query<Option<String>>,
+        /// Filter by any leg's audio quality.
+        quality: Query<Option<Quality>>,
     ) -> Result<Json<CdrPage>, Problem> {
         let conditions = Conditions {
             application: application.0,
@@ -269,6 +280,7 @@ impl CdrsApi {
             user_data: user_data.0,
             to_suffix: to_suffix.0,
             from_suffix: from_suffix.0,
+            quality: quality.0,
         };
         let filter = conditions.filter()?;
         let (page, skip) = counted(limit.0, cursor.0.as_deref(), page_no.0, page_size.0)?;

@@ -32,7 +32,7 @@ async fn records_are_searched_by_every_condition() {
     let notices = vec![last.clone(), first.clone()];
     let everything = vec![last.clone(), click.clone(), first.clone()];
     let only_click = vec![click.clone()];
-    let cases: [(&str, &[String]); 27] = [
+    let cases: [(&str, &[String]); 28] = [
         ("", &everything),
         ("callType=click", &only_click),
         ("callType=notice", &notices),
@@ -49,6 +49,7 @@ async fn records_are_searched_by_every_condition() {
         ("userData=order", &[]),
         ("outcome=answered", &everything),
         ("outcome=busy", &[]),
+        ("quality=poor", &[]),
         ("result=0", &everything),
         ("result=1", &[]),
         ("byeType=4", &only_click),

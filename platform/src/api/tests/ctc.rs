@@ -155,11 +155,13 @@ pub(super) async fn finished(world: &World, sid: &str) {
         termination: None,
         figures: None,
         no_media: false,
+        mos: None,
         rule: None,
         info: None,
     };
     let facts = ConversationFacts {
         attempt: attempt.clone(),
+        dispositions: Default::default(),
         summary: Summary::ClickToCall {
             ending: Ending { bye_type: ByeType::CalleeHungUp, by: EndedBy::Callee },
             hangup_reason: "hung_up",

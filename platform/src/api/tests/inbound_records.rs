@@ -13,6 +13,7 @@ use yunling_domain::{
     AccountId, ApplicationId, CallId, ConversationId, Fault, Micros, RecordingId, RequestId,
 };
 use yunling_store::attempts::{self, AttemptLane, NewAttempt};
+use yunling_store::centre::dispositions::{self, AnsweredCall};
 use yunling_store::centre::voicemails::{self, NewVoicemail};
 use yunling_store::centre::{agents, retention, visits};
 use yunling_store::clicks::{self, Click};
@@ -216,8 +217,13 @@ async fn retention_takes_old_history_and_keeps_the_current_agent_state() {
                 agent: None,
                 talk_ms: 0,
                 hold_ms: 0,
+                shares: Vec::new(),
             };
             visits::put(tx, &account, &conversation, &visit).await?;
+            visits::wrap_up(tx, &account, (&conversation, 0), "1001", 1).await?;
+            let call =
+                AnsweredCall { conversation: conversation.clone(), visit: None, at: Micros(5) };
+            dispositions::set(tx, &account, "1001", &call, "Solved").await?;
             let voicemail = NewVoicemail {
                 conversation,
                 caller: CALLER.into(),
@@ -241,5 +247,5 @@ async fn retention_takes_old_history_and_keeps_the_current_agent_state() {
             Ok::<_, StoreError>((purged, agents::current(tx, &account, Micros(0)).await?.len()))
         })
     });
-    assert_eq!(purged.await.unwrap(), (vec![0, 0, 3, 0], 1));
+    assert_eq!(purged.await.unwrap(), (vec![0, 0, 5, 0], 1));
 }

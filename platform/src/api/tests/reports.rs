@@ -2,8 +2,9 @@
 
 use serde_json::{Value, json};
 use yunling_domain::centre::acd::{Activity, Exit};
-use yunling_domain::conversation::centre::Visit;
+use yunling_domain::conversation::centre::{Share, Visit};
 use yunling_domain::{AccountId, ConversationId, Micros};
+use yunling_store::centre::dispositions::{self, AnsweredCall};
 use yunling_store::centre::{agents, visits};
 use yunling_store::{ConnectionTrait as _, Lane, StoreError};
 
@@ -14,6 +15,10 @@ const DAY: &str = "since=2025-01-01T16:00:00Z&until=2025-01-02T16:00:00Z";
 /// Minutes after 2025-01-02 00:00 in Shanghai.
 fn minute(minutes: i64) -> Micros {
     Micros(1_735_747_200_000_000).plus_ms(minutes * 60_000)
+}
+
+fn share(agent: &str, talk_ms: i64, hold_ms: i64) -> Share {
+    Share { agent: agent.into(), talk_ms, hold_ms }
 }
 
 async fn busy_day() -> World {
@@ -50,10 +55,16 @@ async fn busy_day() -> World {
                     agent: Some("1001".into()),
                     talk_ms: 50_000,
                     hold_ms: 5_000,
+                    shares: Vec::from_iter(
+                        (exit == Some(Exit::Answered)).then(|| share("1001", 50_000, 5_000)),
+                    ),
                 };
                 visits::put(tx, &account, &conversation, &visit).await?;
             }
-            visits::wrap_up(tx, &account, (&conversation, 0), 10_000, Some("=Solved")).await?;
+            visits::wrap_up(tx, &account, (&conversation, 0), "1001", 10_000).await?;
+            let call =
+                AnsweredCall { conversation, visit: Some(("support".into(), 0)), at: minute(0) };
+            dispositions::set(tx, &account, "1001", &call, "=Solved").await?;
             for (at, activity) in periods {
                 agents::start_period(tx, &account, "1001", activity, None, minute(at)).await?;
             }
@@ -149,4 +160,50 @@ async fn agent_time_is_clipped_to_the_range_and_a_withdrawn_offer_is_no_miss() {
         (&second["periods"][0]["activity"], second.get("nextCursor")),
         (&json!("ready"), None)
     );
+}
+
+#[tokio::test]
+async fn agents_are_charged_their_own_part_of_a_visit() {
+    let world = World::open().await;
+    let written = world.app.store().writer().write(Lane::Live, move |tx| {
+        Box::pin(async move {
+            let (account, id) = (AccountId::new(ACCOUNT), ConversationId::new("CV1"));
+            let visit = |number, agent: &str, shares: Vec<Share>| Visit {
+                number,
+                queue: "support".into(),
+                entered_at: minute(0),
+                exit: Some(Exit::Answered),
+                wait_ms: 0,
+                within_s: 20,
+                agent: Some(agent.into()),
+                talk_ms: shares.iter().map(|share| share.talk_ms).sum(),
+                hold_ms: shares.iter().map(|share| share.hold_ms).sum(),
+                shares,
+            };
+            visits::put(tx, &account, &id, &visit(0, "1001", Vec::new())).await?;
+            visits::put(tx, &account, &id, &visit(1, "1004", Vec::new())).await?;
+            // 1002 wraps up before their share is stored. 1003 was only consulted.
+            for agent in ["1001", "1002", "1003"] {
+                visits::wrap_up(tx, &account, (&id, 0), agent, 1_000).await?;
+            }
+            for talk_ms in [3_000, 6_000] {
+                let shares = vec![share("1001", 2_000, 500), share("1002", talk_ms, 0)];
+                visits::put(tx, &account, &id, &visit(0, "1001", shares)).await?;
+            }
+            Ok::<_, StoreError>(())
+        })
+    });
+    written.await.unwrap();
+    let csv = world.read(&format!("/api/v1/reports/agents.csv?{DAY}")).await.text;
+    let rows: Vec<_> =
+        csv.lines().skip(1).filter_map(|row| row.strip_suffix(",0,0,0,0,0")).collect();
+    let expected = [
+        "1001,,0,0,1,2000,500,1000,3500",
+        "1002,,0,0,1,6000,0,1000,7000",
+        "1003,,0,0,0,0,0,1000,",
+        "1004,,0,0,1,0,0,0,0",
+    ];
+    assert_eq!(rows, expected, "{csv}");
+    let total = world.read(&format!("/api/v1/reports/queues?{DAY}")).await.body["total"].take();
+    assert_eq!([&total["answered"], &total["talkMs"], &total["wrapUpMs"]], [2, 8_000, 3_000]);
 }

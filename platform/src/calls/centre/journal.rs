@@ -10,6 +10,7 @@ use yunling_domain::centre::Name;
 use yunling_domain::centre::acd::{Activity, SignIn};
 use yunling_domain::conversation::centre::Visit;
 use yunling_domain::{AccountId, ConversationId, Micros};
+use yunling_store::centre::dispositions::{self, AnsweredCall};
 use yunling_store::centre::{agents as stored, queue_calls, visits};
 use yunling_store::deliveries::NewDelivery;
 use yunling_store::{DatabaseTransaction, Lane, StoreError, deliveries};
@@ -22,8 +23,9 @@ const RETRY: Duration = Duration::from_millis(200);
 pub(crate) enum Entry {
     Period(Name, Activity, Option<SignIn>, Micros),
     Visit(ConversationId, Visit),
-    /// The visit, milliseconds of wrap-up, and a disposition.
-    WrapUp(ConversationId, u16, i64, Option<String>),
+    /// The agent, the visit, and milliseconds of wrap-up.
+    WrapUp(Name, ConversationId, u16, i64),
+    Disposition(Name, AnsweredCall, String),
     Bindings(Name, Value, Micros),
     QueueCallDone(ConversationId),
     Callback(NewDelivery),
@@ -105,8 +107,11 @@ async fn store(
             stored::start_period(tx, account, &agent, activity, sign_in.as_ref(), at).await
         }
         Entry::Visit(id, visit) => visits::put(tx, account, &id, &visit).await,
-        Entry::WrapUp(id, visit, ms, disposition) => {
-            visits::wrap_up(tx, account, (&id, visit), ms, disposition.as_deref()).await
+        Entry::WrapUp(agent, id, visit, ms) => {
+            visits::wrap_up(tx, account, (&id, visit), &agent, ms).await
+        }
+        Entry::Disposition(agent, call, disposition) => {
+            dispositions::set(tx, account, &agent, &call, &disposition).await
         }
         Entry::Bindings(agent, bindings, at) => {
             stored::set_bindings(tx, account, &agent, node, bindings, at).await

@@ -10,6 +10,7 @@ pub(super) mod loops;
 mod operations;
 mod outbound;
 mod phones;
+mod recent;
 mod revocation;
 mod sip_routing;
 mod start;
@@ -272,8 +273,8 @@ impl Hub {
                 acd::Effect::Changed { agent, activity, sign_in } => {
                     self.journal.add(account, Entry::Period(agent, activity, sign_in, now))
                 }
-                acd::Effect::WrappedUp { conversation, visit, ms } => {
-                    self.journal.add(account, Entry::WrapUp(conversation, visit, ms, None))
+                acd::Effect::WrappedUp { agent, conversation, visit, ms } => {
+                    self.journal.add(account, Entry::WrapUp(agent, conversation, visit, ms))
                 }
             }
         }

@@ -7,10 +7,11 @@ use yunling_app::ports::{AgentRef, Centre, Operating, Pending};
 use yunling_app::{App, AppError, agents};
 use yunling_domain::centre::Destination;
 use yunling_domain::centre::acd::{Activity, AgentView, QueueView};
-use yunling_domain::centre::operation::{CallControl, Operation, Refused};
+use yunling_domain::centre::operation::{Action, CallControl, Operation, Refused};
 use yunling_domain::conversation::centre::{Command, Message, Origin};
 use yunling_domain::{AccountId, ConversationId, Number, error_code};
 use yunling_store::StoreError;
+use yunling_store::centre::dispositions;
 use yunling_store::centre::queue_calls::QueueCall;
 
 use super::tenure;
@@ -22,6 +23,8 @@ use crate::calls::runtime::CentreCall;
 
 /// A status change is stored before its reply, unless the database is slow.
 const STORE_TIMEOUT: Duration = Duration::from_millis(20);
+/// The same for a disposition, which a CRM may read back at once.
+const DISPOSITION_TIMEOUT: Duration = Duration::from_millis(500);
 
 impl Centre for Hub {
     fn adopt<'a>(&'a self, account: &'a AccountId) -> Pending<'a, Result<(), StoreError>> {
@@ -32,12 +35,12 @@ impl Centre for Hub {
         &'a self,
         agent: &'a AgentRef,
         page: Option<&'a str>,
-        operation: Operation,
+        Action { operation, conversation: named }: Action,
     ) -> Operating<'a> {
         Box::pin(async move {
             self.wait_for_start().await?;
             let AgentRef { account, application, number } = agent;
-            let view = |number: &str| self.agent(account, number);
+            let is_meant = |id: &ConversationId| named.as_ref().is_none_or(|named| named == id);
             if let (Some(page), Operation::CallOut { .. } | Operation::Supervise { .. }) =
                 (page, &operation)
             {
@@ -55,11 +58,24 @@ impl Centre for Hub {
                         .await
                         .map(Some);
                 }
-                Operation::Answer => self.answer(agent, page)?,
-                Operation::Disposition(disposition) => self.set_disposition(agent, disposition)?,
+                Operation::Answer => {
+                    if named.is_some() && named != self.current_call(account, number) {
+                        return Err(Refused::NoCall.into());
+                    }
+                    self.answer(agent, page)?;
+                }
+                Operation::Disposition(disposition) => {
+                    self.set_disposition(agent, named.as_ref(), disposition).await?
+                }
                 Operation::Call(control) => {
-                    let id =
-                        view(number).and_then(|view| view.conversation).ok_or(Refused::NoCall)?;
+                    let current = self.current_call(account, number);
+                    if control == CallControl::HangUp {
+                        let now = self.app.clock().now();
+                        self.with_stream(agent, |stream| {
+                            stream.recent.hang_up(named.as_ref(), current.as_ref(), now)
+                        })?;
+                    }
+                    let id = current.filter(is_meant).ok_or(Refused::NoCall)?;
                     if let CallControl::Transfer(Destination::Number(to))
                     | CallControl::Consult(Destination::Number(to)) = &control
                     {
@@ -77,10 +93,13 @@ impl Centre for Hub {
                         .await?;
                 }
                 Operation::Supervise { mode, agent: target } => {
-                    let id = view(&target)
-                        .and_then(|view| view.conversation)
-                        .ok_or(Refused::TargetUnavailable)?;
-                    let own = view(number)
+                    let id =
+                        self.current_call(account, &target).ok_or(Refused::TargetUnavailable)?;
+                    if !is_meant(&id) {
+                        return Err(Refused::NoCall.into());
+                    }
+                    let own = self
+                        .agent(account, number)
                         .filter(|own| own.activity != Activity::SignedOff)
                         .ok_or(Refused::SignedOff)?;
                     own.phone.ok_or(Refused::NoPhone)?;
@@ -136,21 +155,46 @@ impl Centre for Hub {
 }
 
 impl Hub {
-    fn set_disposition(&self, agent: &AgentRef, disposition: String) -> Result<(), AppError> {
-        let (id, queue, visit) =
-            self.with_stream(agent, |stream| stream.last_visit.clone()).ok_or(Refused::NoCall)?;
-        let directory = self.app.directory();
-        let queue = directory
-            .account(&agent.account)
-            .and_then(|account| account.routing.queues.get(&queue));
-        if !queue.is_some_and(|queue| queue.dispositions.contains(&disposition)) {
+    pub(super) fn current_call(&self, account: &AccountId, agent: &str) -> Option<ConversationId> {
+        self.agent(account, agent)?.conversation
+    }
+
+    /// Gives a disposition to the named call, or else to the agent's latest answered one.
+    async fn set_disposition(
+        &self,
+        agent: &AgentRef,
+        named: Option<&ConversationId>,
+        disposition: String,
+    ) -> Result<(), AppError> {
+        let AgentRef { account, number, .. } = agent;
+        let mut call = self.with_stream(agent, |stream| stream.recent.answered(named).cloned());
+        if let (None, Some(id)) = (&call, named) {
+            let reader = self.app.store().reader();
+            call = dispositions::answered_call(reader, account, number, id).await?;
+        }
+        let call = call.ok_or(Refused::NoCall)?;
+        let queue = call.visit.as_ref().map(|(queue, _)| &**queue);
+        let is_listed = self.app.directory().account(account).is_some_and(|account| {
+            account.routing.dispositions(number, queue).contains(&disposition.as_str())
+        });
+        if !is_listed {
             return Err(AppError::field(
                 error_code::BAD_PARAMETER,
                 "disposition",
-                "expected one of the queue's dispositions",
+                "expected one of the call's dispositions",
             ));
         }
-        self.journal.add(&agent.account, Entry::WrapUp(id, visit, 0, Some(disposition)));
+        // Under one lock, so that two pages leave the same value everywhere.
+        self.with_stream(agent, |stream| {
+            let (id, value) = (&call.conversation, &disposition);
+            self.journal
+                .add(account, Entry::Disposition(Arc::clone(number), call.clone(), value.clone()));
+            if let Some(context) = self.context() {
+                context.conversations.set_disposition(agent, id, value);
+            }
+            stream.publish_disposition(self, agent, id, value);
+        });
+        self.journal.flush(DISPOSITION_TIMEOUT).await;
         Ok(())
     }
 }

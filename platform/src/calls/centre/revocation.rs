@@ -7,7 +7,7 @@ use std::time::Duration;
 use yunling_app::agents::phone_credentials::{self, SIP_PWD_LIFE_MS};
 use yunling_app::agents::{self, session::Session};
 use yunling_app::ports::{AgentRef, Centre as _};
-use yunling_domain::centre::operation::{CallControl, Operation};
+use yunling_domain::centre::operation::{Action, CallControl, Operation};
 use yunling_domain::{AccountId, ApplicationId, Micros};
 use yunling_switch_contract::{PhoneCredential, PhoneId};
 
@@ -79,7 +79,10 @@ impl Hub {
                     let is_cut_off = self.revoke(context, &agent, access).await;
                     if is_supervising && (is_cut_off || !agents::is_supervisor(&self.app, &agent)) {
                         // This ends only the supervisor's own leg.
-                        let hang_up = Operation::Call(CallControl::HangUp);
+                        let hang_up = Action {
+                            operation: Operation::Call(CallControl::HangUp),
+                            conversation: self.current_call(&account, &agent.number),
+                        };
                         let _ = self.operate(&agent, None, hang_up).await;
                     }
                 }

@@ -8,13 +8,14 @@ use tokio::sync::mpsc;
 use tokio_util::sync::CancellationToken;
 use yunling_app::ports::AgentRef;
 use yunling_app::{App, AppError};
-use yunling_domain::centre::Name;
 use yunling_domain::centre::acd::StatusEvent;
 use yunling_domain::conversation::Party;
 use yunling_domain::conversation::centre::AgentEvent;
 use yunling_domain::{ConversationId, Micros, error_code};
+use yunling_store::centre::dispositions::AnsweredCall;
 use yunling_store::deliveries::{NewDelivery, UrlSource};
 
+use super::recent::{Recent, Snapshot};
 use super::revocation::PhoneAccess;
 use crate::calls::Hub;
 use crate::calls::centre::journal::Entry;
@@ -66,6 +67,7 @@ enum Slot {
     Hold,
     Mute,
     Supervise,
+    Disposition,
 }
 
 pub(super) struct Connection {
@@ -82,6 +84,7 @@ pub(crate) struct Subscription {
     pub(crate) stream: String,
     pub(crate) seq: u64,
     pub(crate) is_replayed: bool,
+    pub(crate) snapshot: Snapshot,
     pub(crate) events: mpsc::Receiver<Arc<Event>>,
 }
 
@@ -99,8 +102,7 @@ pub(crate) struct Stream {
     /// The page that attached last is at the end.
     pub(super) connections: Vec<Connection>,
     pub(crate) web_leg: Option<super::phones::WebLeg>,
-    /// The conversation, queue and visit that a disposition applies to.
-    pub(super) last_visit: Option<(ConversationId, Name, u16)>,
+    pub(super) recent: Recent,
     /// Each page's SIP socket, oldest first. Cancelling a token closes its socket.
     sip_sockets: VecDeque<(String, CancellationToken)>,
     pub(super) access: PhoneAccess,
@@ -157,6 +159,7 @@ impl Stream {
             stream: self.id.clone(),
             seq: self.seq,
             is_replayed: after.is_some(),
+            snapshot: self.recent.snapshot(),
             events,
         })
     }
@@ -169,6 +172,8 @@ impl Stream {
     pub(super) fn disconnect_pages(&mut self) {
         self.connections.iter_mut().for_each(|connection| connection.events = None);
         self.sip_sockets.drain(..).for_each(|(_, socket)| socket.cancel());
+        // It would be out of date if the agent came back.
+        self.recent = Recent::default();
     }
 
     /// Closes a page's SIP socket in favour of a new one, and returns what closes that one.
@@ -194,6 +199,7 @@ impl Stream {
     /// The next agent with this number must not be able to replay this one's events.
     pub(super) fn forget_events(&mut self) {
         self.kept.clear();
+        self.recent = Recent::default();
     }
 
     pub(crate) fn has_page(&self, page: &str) -> bool {
@@ -241,7 +247,24 @@ impl Stream {
             "readyCause": if event.name == "autoReady" { "wrapup" } else { "" },
             "phoneType": event.sign_in.phone.code(),
         });
-        self.publish(hub, agent, "status", data, None);
+        let published = self.publish(hub, agent, "status", data, None);
+        self.recent.status_changed(event.wrap_up_s, published.at);
+    }
+
+    pub(super) fn publish_disposition(
+        &mut self,
+        hub: &Hub,
+        agent: &AgentRef,
+        id: &ConversationId,
+        disposition: &str,
+    ) {
+        self.recent.set_disposition(id, disposition);
+        let data = json!({ "conversationSid": id, "disposition": disposition });
+        let event = self.publish(hub, agent, "disposition", data, None);
+        let latest = self.recent.answered(None);
+        if self.bridged.is_some() && latest.is_some_and(|call| call.conversation == *id) {
+            self.current.insert(Slot::Disposition, event);
+        }
     }
 
     /// Publishes an event of a call. `data` has the fields that only the conversation knows.
@@ -258,12 +281,10 @@ impl Stream {
         let (name, slot) = match event {
             AgentEvent::Call(call) => {
                 let now = hub.app.clock().now();
-                if call.is_bridged {
-                    self.bridged.get_or_insert((call.party, now));
-                    self.last_visit = call
-                        .visit
-                        .map(|(queue, visit)| (id.clone(), queue, visit))
-                        .or(self.last_visit.take());
+                if call.is_bridged && self.bridged.get_or_insert((call.party, now)).0 == call.party
+                {
+                    let (conversation, visit) = (id.clone(), call.visit);
+                    self.recent.call_answered(AnsweredCall { conversation, visit, at: now });
                 }
                 self.add_call_state(&mut data, now);
                 (is_last, is_over) =
@@ -298,6 +319,10 @@ impl Stream {
         let event = self.publish(hub, agent, name, data, (name == "call").then_some(customer));
         if is_last {
             self.forget_call();
+            if name == "call" {
+                let at = event.at;
+                self.recent.call_ended(id, event, at);
+            }
         } else if is_over {
             self.current.remove(&slot);
             self.current.remove(&Slot::Conference);

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use yunling_app::conversations::finish::{ConversationFacts, LegRecord};
 use yunling_app::{conversations, trace_context};
+use yunling_domain::call_quality::{Measurements, Mos};
 use yunling_domain::conversation::centre::LegRole;
 use yunling_domain::conversation::{ByeType, EndedBy, Ending, HangUpWhy, Outcome, Party, Summary};
 use yunling_domain::{Fault, RecordingId};
@@ -68,6 +69,7 @@ impl Task<'_> {
             LegRecord {
                 figures,
                 no_media: leg.figures.no_media,
+                mos: outcome.answered_at.and_then(|_| mos(&leg.figures)),
                 ..LegRecord::ended(&leg.row, &leg.with_fault(outcome), trunk)
             }
         });
@@ -76,6 +78,7 @@ impl Task<'_> {
             recording,
             is_masked: self.live.view.lock().masked,
             seq: self.outbox.next_seq(),
+            dispositions: self.live.dispositions.lock().clone(),
             ..ConversationFacts::new(self.row.clone(), outcome.summary, legs.collect())
         };
         write(self.context, facts, &self.live.log).await;
@@ -170,6 +173,17 @@ pub(super) async fn write(context: &CallContext, mut facts: ConversationFacts, l
             );
         }
     }
+}
+
+fn mos(figures: &MediaFigures) -> Option<Mos> {
+    Mos::estimate(&Measurements {
+        received_packets: figures.received_packets,
+        lost_packets: figures.lost_packets,
+        reported_loss: figures.reported_loss,
+        jitter_ms: figures.jitter_ms,
+        round_trip_ms: figures.round_trip_ms,
+        no_media: figures.no_media,
+    })
 }
 
 fn figures_json(figures: &MediaFigures) -> serde_json::Value {

@@ -12,6 +12,7 @@ use yunling_domain::call_cause::CallCause;
 use yunling_domain::conversation::{CallStatus, EndedBy, HangUpWhy, LegOutcome, Party, Role};
 use yunling_domain::{CallId, Fault, Micros, Termination};
 use yunling_store::attempts::{self, Attempt, AttemptLane};
+use yunling_store::centre::dispositions::{self, Dispositions};
 use yunling_store::{StoreError, deliveries, requests};
 
 use super::event_log::EventLog;
@@ -57,7 +58,7 @@ async fn close(
 ) {
     let now = context.app.clock().now();
     let Some(known) = Known::read(context, &row).await else { return };
-    let Known { mut rows, listener, is_masked, mut seq, recording } = known;
+    let Known { mut rows, listener, is_masked, mut seq, recording, dispositions } = known;
     if rows.is_empty() {
         rows.push(row.clone());
     }
@@ -87,6 +88,7 @@ async fn close(
         recording,
         is_masked,
         seq,
+        dispositions,
         ..ConversationFacts::new(row, summary, legs)
     };
     finish::write(context, facts, log).await;
@@ -102,6 +104,7 @@ struct Known {
     /// The next status callback's number.
     seq: u32,
     recording: Option<RecordingFacts>,
+    dispositions: Dispositions,
 }
 
 impl Known {
@@ -143,6 +146,7 @@ impl Known {
         };
         let seq = deliveries::next_seq(reader, account, conversation).await;
         let recording = recordings::of_conversation(app, account, conversation).await;
+        let chosen = dispositions::of_conversations(reader, account, &[conversation]).await;
         Ok(Self {
             rows,
             listener: request
@@ -153,6 +157,9 @@ impl Known {
             is_masked,
             seq: lasting(seq)?.unwrap_or_default(),
             recording: lasting(recording)?.flatten(),
+            dispositions: lasting(chosen)?
+                .and_then(|mut all| all.remove(conversation))
+                .unwrap_or_default(),
         })
     }
 }

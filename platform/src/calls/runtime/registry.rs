@@ -9,8 +9,8 @@ use parking_lot::Mutex;
 use tokio::sync::{mpsc, oneshot};
 use tokio_util::sync::CancellationToken;
 use yunling_app::ports::{
-    Busy, Command, CommandError, ConversationPhase, ConversationState, Conversations, Reply,
-    Replying,
+    AgentRef, Busy, Command, CommandError, ConversationPhase, ConversationState, Conversations,
+    Reply, Replying,
 };
 use yunling_app::requests::click_spec::{AdditionSpec, Side};
 use yunling_domain::centre::operation::Refused;
@@ -18,6 +18,7 @@ use yunling_domain::conversation::AddRefusal;
 use yunling_domain::conversation::centre::Message;
 use yunling_domain::{AccountId, ApplicationId, CallId, ConversationId};
 use yunling_store::attempts::{AttemptLane, NewAttempt};
+use yunling_store::centre::dispositions::Dispositions;
 
 use super::event_log::EventLog;
 use super::streams::StreamMail;
@@ -68,6 +69,8 @@ pub(super) struct Live {
     pub(super) log: EventLog,
     /// Whether the ACD must learn of its end.
     pub(super) uses_acd: std::sync::atomic::AtomicBool,
+    /// For the CDR callback, which must not depend on the journal having stored them.
+    pub(super) dispositions: Mutex<Dispositions>,
 }
 
 /// A third party that has passed the gate.
@@ -133,6 +136,7 @@ impl ConversationRegistry {
             }),
             log: log.clone(),
             uses_acd: row.info.is_some().into(),
+            dispositions: Mutex::default(),
         });
         let mut entries = self.entries.lock();
         entries.live.insert(row.conversation_id.clone(), Arc::clone(&live));
@@ -261,6 +265,13 @@ impl ConversationRegistry {
     pub(crate) fn notify(&self, account: &AccountId, id: &ConversationId, message: Message) {
         if let Some(live) = self.live_of(account, id) {
             live.notify(message);
+        }
+    }
+
+    /// Adds an agent's disposition to the CDR callback, if the conversation is still running.
+    pub(crate) fn set_disposition(&self, agent: &AgentRef, id: &ConversationId, disposition: &str) {
+        if let Some(live) = self.live_of(&agent.account, id) {
+            live.dispositions.lock().insert(agent.number.to_string(), disposition.to_owned());
         }
     }
 

@@ -10,7 +10,8 @@ use crate::{StoreError, calls::Cdr, entity::call::Model};
 pub(crate) const COLUMNS: &str = "c.call_id, c.conversation_id, c.request_id, c.application, \
     c.kind, c.from_number, c.to_number, c.trunk, c.started_at, c.ring_at, c.answered_at, \
     c.ended_at, c.duration_s, c.result, c.reason, c.cause, c.fault, c.sip_code, c.q850, \
-    c.input_key, c.rule, c.leg, c.bye_type, c.hangup_reason, c.agent, c.queue, c.role, c.no_media";
+    c.input_key, c.rule, c.leg, c.bye_type, c.hangup_reason, c.agent, c.queue, c.role, c.no_media, \
+    c.mos";
 
 /// Runs a statement that selects [`COLUMNS`].
 pub(crate) async fn read(
@@ -60,6 +61,7 @@ fn decode(row: &QueryResult) -> Result<Cdr, StoreError> {
         queue: row.try_get_by_index(25)?,
         role: row.try_get_by_index(26)?,
         no_media: row.try_get_by_index(27)?,
+        mos: row.try_get_by_index(28)?,
         account: String::new(),
         figures: None,
     })

@@ -85,6 +85,9 @@ pub struct CdrFilter {
     /// One of whose legs came from a number that ends in these digits.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from_suffix: Option<String>,
+    /// One of whose legs had poor audio.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub poor_quality: bool,
     /// The leg that they are shown at began in this range.
     pub started: TimeRange,
 }
@@ -120,6 +123,7 @@ enum Driver {
     To,
     Agent,
     Queue,
+    Quality,
     From,
     Application,
     /// None: the account's calls in order.
@@ -133,6 +137,7 @@ enum Pick {
     Dialled,
     Agent,
     Queue,
+    Quality,
 }
 
 impl CdrFilter {
@@ -145,6 +150,8 @@ impl CdrFilter {
             Driver::Agent
         } else if self.queue.is_some() {
             Driver::Queue
+        } else if self.poor_quality {
+            Driver::Quality
         } else if self.from_number.is_some() {
             Driver::From
         } else if self.application.is_some() {
@@ -178,7 +185,8 @@ impl CdrFilter {
     }
 
     fn picks(&self, pick: Pick) -> bool {
-        self.of_leg(pick).chain(self.suffixes(pick)).next().is_some()
+        (pick == Pick::Quality && self.poor_quality)
+            || self.of_leg(pick).chain(self.suffixes(pick)).next().is_some()
     }
 
     /// The column whose index is read, and what it has to be.
@@ -190,7 +198,7 @@ impl CdrFilter {
             Driver::Queue => self.queue.as_deref().map(|queue| ("queue", queue)),
             Driver::From => self.from_number.as_deref().map(|number| ("from_number", number)),
             Driver::Application => self.application.as_ref().map(|id| ("application", id.as_str())),
-            Driver::Account => None,
+            Driver::Quality | Driver::Account => None,
         }
     }
 }

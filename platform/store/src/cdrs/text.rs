@@ -4,6 +4,7 @@
 //! from trading the order of the rows, and with it the early end, for it.
 use sea_orm::{DbBackend, Statement, Value};
 use yunling_domain::AccountId;
+use yunling_domain::call_quality::Mos;
 
 use super::{CdrFilter, Driver, Pick, outcome, user_data};
 use crate::{Cursor, TimeRange, backend};
@@ -60,6 +61,10 @@ impl Text {
         if let Some((column, value)) = filter.driven(driver) {
             self.push(&format!(" AND c.{column} = ?"), [value.into()]);
         }
+        if driver == Driver::Quality {
+            // Only a literal lets the planner use the partial index.
+            self.push(&format!(" AND c.mos < {}", Mos::ACCEPTABLE.0), []);
+        }
         self.within(filter.started, after);
     }
 
@@ -79,7 +84,14 @@ impl Text {
         if let Some((column, value)) = filter.driven(driver) {
             self.push(&format!(" AND c.{column} || '' = ?"), [value.into()]);
         }
+        if driver == Driver::Quality {
+            self.poor_quality("c");
+        }
         self.within(filter.started, after);
+    }
+
+    fn poor_quality(&mut self, alias: &str) {
+        self.scanned(&format!(" AND {alias}.mos + 0 < {}", Mos::ACCEPTABLE.0), []);
     }
 
     fn within(&mut self, range: TimeRange, after: Option<&Cursor>) {
@@ -101,11 +113,12 @@ impl Text {
         let shown = match driver {
             Driver::Agent => Pick::Agent,
             Driver::Queue => Pick::Queue,
+            Driver::Quality => Pick::Quality,
             Driver::Request | Driver::To | Driver::From | Driver::Application | Driver::Account => {
                 Pick::Dialled
             }
         };
-        for pick in [Pick::Dialled, Pick::Agent, Pick::Queue] {
+        for pick in [Pick::Dialled, Pick::Agent, Pick::Queue, Pick::Quality] {
             if pick != shown && filter.picks(pick) {
                 self.of_any_leg(filter, pick);
             }
@@ -175,6 +188,9 @@ impl Text {
         }
         for (column, digits) in filter.suffixes(pick) {
             self.scanned(&format!(" AND {alias}.{column} LIKE ?"), [format!("%{digits}").into()]);
+        }
+        if pick == Pick::Quality && driver != Some(Driver::Quality) {
+            self.poor_quality(alias);
         }
         let is_masked = pick == Pick::Dialled && filter.masked_numbers;
         if is_masked && (filter.from_number.is_some() || filter.from_suffix.is_some()) {

@@ -1,6 +1,7 @@
 //! Contact-centre state.
 
 pub mod agents;
+pub mod dispositions;
 pub mod flow_versions;
 pub mod queue_calls;
 pub mod reports;

@@ -15,13 +15,12 @@ const SHORT_WAIT_MS: i64 = 5_000;
 const HANDLE_SUMS: &str = "CAST(SUM(talk_ms) AS BIGINT) AS talk_ms, \
     CAST(SUM(hold_ms) AS BIGINT) AS hold_ms, CAST(SUM(wrap_up_ms) AS BIGINT) AS wrap_up_ms";
 
-/// The visits with the same queue, interval, outcome and disposition.
+/// The visits with the same queue, interval and outcome.
 #[derive(Debug, FromQueryResult)]
 pub struct VisitGroup {
     pub queue: String,
     pub starts_at: i64,
     pub outcome: String,
-    pub disposition: Option<String>,
     pub visits: i64,
     pub in_target: i64,
     pub short_waits: i64,
@@ -45,17 +44,34 @@ pub async fn visits(
     // CROSS JOIN makes SQLite use the index for each span.
     let sql = format!(
         "WITH span (starts_at, ends_at) AS (VALUES {spans}) \
-         SELECT queue, starts_at, outcome, disposition, COUNT(*) AS visits, \
+         SELECT queue, starts_at, outcome, COUNT(*) AS visits, \
          COUNT(*) FILTER (WHERE wait_ms <= within_s * 1000) AS in_target, \
          COUNT(*) FILTER (WHERE wait_ms < {SHORT_WAIT_MS}) AS short_waits, \
          CAST(SUM(wait_ms) AS BIGINT) AS wait_ms, MAX(wait_ms) AS max_wait_ms, {HANDLE_SUMS} \
          FROM span CROSS JOIN queue_visit \
          WHERE account = ? AND entered_at >= starts_at AND entered_at < ends_at \
          AND outcome IS NOT NULL AND queue = COALESCE(?, queue) \
-         GROUP BY queue, starts_at, outcome, disposition"
+         GROUP BY queue, starts_at, outcome"
     );
     let statement = backend::statement(connection.get_database_backend(), &sql, values);
     Ok(VisitGroup::find_by_statement(statement).all(connection).await?)
+}
+
+/// How often agents chose each disposition for the visits that began in `range`, by queue.
+pub async fn dispositions(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    range: &Range<Micros>,
+    queue: Option<&str>,
+) -> Result<Vec<(String, String, i64)>, StoreError> {
+    let sql = "SELECT v.queue, d.disposition, COUNT(*) \
+        FROM queue_visit AS v CROSS JOIN call_disposition AS d \
+        WHERE v.account = ? AND v.entered_at >= ? AND v.entered_at < ? AND v.outcome IS NOT NULL \
+        AND v.queue = COALESCE(?, v.queue) \
+        AND d.conversation_id = v.conversation_id AND d.visit = v.number \
+        GROUP BY v.queue, d.disposition";
+    backend::query(connection, sql, values![account.as_str(), range.start.0, range.end.0, queue])
+        .await
 }
 
 #[derive(Debug, Default)]
@@ -94,9 +110,8 @@ pub async fn agents(
     }
 
     let sql = format!(
-        "SELECT agent, COUNT(*), {HANDLE_SUMS} FROM queue_visit \
-         WHERE account = ? AND entered_at >= ? AND entered_at < ? \
-         AND outcome = 'answered' AND agent IS NOT NULL GROUP BY agent"
+        "SELECT agent, COUNT(*) FILTER (WHERE handled = 1), {HANDLE_SUMS} FROM visit_share \
+         WHERE account = ? AND entered_at >= ? AND entered_at < ? GROUP BY agent"
     );
     for (agent, calls, talk, hold, wrap_up) in
         backend::query(connection, &sql, values![account, since, until]).await?

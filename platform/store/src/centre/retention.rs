@@ -6,8 +6,9 @@ use yunling_domain::{AccountId, Micros};
 use crate::backend::values;
 use crate::{StoreError, backend};
 
-/// Deletes old queue visits and agent periods and clears old voicemail callers, up to `limit` rows of
-/// each. Returns the number of rows changed. Voicemail audio expires with the recordings.
+/// Deletes old queue visits, dispositions and agent periods and clears old voicemail callers, up to
+/// `limit` rows of each. Returns the number of rows changed. Voicemail audio expires with the
+/// recordings.
 ///
 /// # Errors
 /// Those of a write.
@@ -21,6 +22,11 @@ pub async fn purge(
     for sql in [
         "DELETE FROM queue_visit WHERE (conversation_id, number) IN (SELECT conversation_id, number \
          FROM queue_visit WHERE account = ? AND entered_at < ? LIMIT ?)",
+        "DELETE FROM visit_share WHERE (conversation_id, visit, agent) IN (SELECT conversation_id, \
+         visit, agent FROM visit_share WHERE account = ? AND entered_at < ? LIMIT ?)",
+        "DELETE FROM call_disposition WHERE (conversation_id, visit, agent) IN (SELECT \
+         conversation_id, visit, agent FROM call_disposition \
+         WHERE account = ? AND answered_at < ? LIMIT ?)",
         "DELETE FROM agent_period WHERE id IN \
          (SELECT id FROM agent_period WHERE account = ? AND ended_at < ? LIMIT ?)",
         "UPDATE voicemail SET caller = '' WHERE id IN \

@@ -2,13 +2,18 @@
 
 use sea_orm::ConnectionTrait;
 use yunling_domain::centre::acd::Exit;
-use yunling_domain::conversation::centre::Visit;
+use yunling_domain::conversation::centre::{Share, Visit};
 use yunling_domain::{AccountId, ConversationId, Micros};
 
 use crate::backend::values;
 use crate::{StoreError, backend};
 
-/// Inserts or updates a visit.
+/// `handled` is 0 for an agent who never had the customer.
+const INSERT_SHARE: &str = "INSERT INTO visit_share (account, conversation_id, visit, agent, \
+    entered_at, handled, talk_ms, hold_ms, wrap_up_ms)";
+const ON_SHARE_CONFLICT: &str = "ON CONFLICT (conversation_id, visit, agent) DO UPDATE SET";
+
+/// Inserts or updates a visit and its agents' shares.
 pub async fn put(
     tx: &impl ConnectionTrait,
     account: &AccountId,
@@ -33,27 +38,51 @@ pub async fn put(
         visit.talk_ms,
         visit.hold_ms
     ];
-    backend::execute(tx, sql, values).await.map(drop)
+    backend::execute(tx, sql, values).await?;
+    // The agent who answered counts from the start, also if the node crashes during the call.
+    let answerer = visit.agent.clone().filter(|agent| {
+        visit.exit == Some(Exit::Answered) && visit.shares.iter().all(|own| own.agent != *agent)
+    });
+    let answerer = answerer.map(|agent| Share { agent, talk_ms: 0, hold_ms: 0 });
+    let sql = format!(
+        "{INSERT_SHARE} VALUES (?, ?, ?, ?, ?, 1, ?, ?, 0) {ON_SHARE_CONFLICT} \
+         handled = 1, talk_ms = excluded.talk_ms, hold_ms = excluded.hold_ms"
+    );
+    for share in visit.shares.iter().chain(&answerer) {
+        let values = values![
+            account.as_str(),
+            conversation.as_str(),
+            i32::from(visit.number),
+            &*share.agent,
+            visit.entered_at.0,
+            share.talk_ms,
+            share.hold_ms
+        ];
+        backend::execute(tx, &sql, values).await?;
+    }
+    Ok(())
 }
 
-/// Adds wrap-up time to a visit, and sets its disposition if one is given.
+/// Adds wrap-up time to a visit and to the agent's share of it.
 pub async fn wrap_up(
     tx: &impl ConnectionTrait,
     account: &AccountId,
     (conversation, number): (&ConversationId, u16),
+    agent: &str,
     ms: i64,
-    disposition: Option<&str>,
 ) -> Result<(), StoreError> {
-    let sql = "UPDATE queue_visit SET wrap_up_ms = wrap_up_ms + ?, \
-               disposition = COALESCE(?, disposition) \
-               WHERE conversation_id = ? AND number = ? AND account = ?";
-    backend::execute(
-        tx,
-        sql,
-        values![ms, disposition, conversation.as_str(), i32::from(number), account.as_str()],
-    )
-    .await
-    .map(drop)
+    let (account, conversation, number) =
+        (account.as_str(), conversation.as_str(), i32::from(number));
+    let visit = "WHERE conversation_id = ? AND number = ? AND account || '' = ?";
+    let sql = format!("UPDATE queue_visit SET wrap_up_ms = wrap_up_ms + ? {visit}");
+    backend::execute(tx, &sql, values![ms, conversation, number, account]).await?;
+    // An agent who was consulted has no share, and one who transferred the call may have none yet.
+    let sql = format!(
+        "{INSERT_SHARE} SELECT account, conversation_id, number, ?, entered_at, 0, 0, 0, ? \
+         FROM queue_visit {visit} {ON_SHARE_CONFLICT} \
+         wrap_up_ms = visit_share.wrap_up_ms + excluded.wrap_up_ms"
+    );
+    backend::execute(tx, &sql, values![agent, ms, conversation, number, account]).await.map(drop)
 }
 
 /// Counts a visit that a crash left open as abandoned.

@@ -40,6 +40,7 @@ pub(crate) struct Model {
     pub(crate) role: Option<String>,
     #[serde(deserialize_with = "sqlite_boolean")]
     pub(crate) no_media: Option<bool>,
+    pub(crate) mos: Option<i16>,
 }
 
 fn sqlite_boolean<'de, D: Deserializer<'de>>(value: D) -> Result<Option<bool>, D::Error> {

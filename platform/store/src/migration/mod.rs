@@ -35,6 +35,7 @@ mod m20261225_000029_user_identities;
 mod m20261225_000030_usage_and_search;
 mod m20261225_000032_cluster_state;
 mod m20261226_000033_receipts_and_pauses;
+mod m20261226_000034_quality_and_agent_shares;
 mod table;
 
 /// An arbitrary number that every Yunling process locks while it migrates on PostgreSQL.
@@ -75,6 +76,7 @@ impl MigratorTrait for Migrator {
             Box::new(m20261225_000030_usage_and_search::Migration),
             Box::new(m20261225_000032_cluster_state::Migration),
             Box::new(m20261226_000033_receipts_and_pauses::Migration),
+            Box::new(m20261226_000034_quality_and_agent_shares::Migration),
         ]
     }
 }

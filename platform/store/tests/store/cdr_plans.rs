@@ -15,13 +15,14 @@ use crate::{
 /// of ten agents in four queues.
 const CALLS: &str = "INSERT INTO \"call\" (call_id, conversation_id, request_id, account, \
     application, kind, from_number, to_number, started_at, ended_at, duration_s, result, cause, leg, \
-    agent, queue) \
+    agent, queue, mos) \
     WITH RECURSIVE numbers (n) AS (SELECT CAST(10000 AS BIGINT) UNION ALL SELECT n + 1 FROM numbers WHERE n < 29999) \
     SELECT 'CA' || n, 'CV' || n, 'RQ' || n / 10, 'a', \
         CASE WHEN n % 3 = 0 THEN 'other' ELSE 'app' END, 'notice', '+8610' || n % 10, \
         '+86138' || n % 1000, CAST(1790000000000000 AS BIGINT) + n * 1000000, \
         CAST(1790000000000000 AS BIGINT) + n * 1000000, 0, n % 2, 'completed', 0, \
-        CASE WHEN n % 2 = 0 THEN '10' || n % 20 END, CASE WHEN n % 2 = 0 THEN 'q' || n % 8 END FROM numbers";
+        CASE WHEN n % 2 = 0 THEN '10' || n % 20 END, CASE WHEN n % 2 = 0 THEN 'q' || n % 8 END, \
+        CASE WHEN n % 10 = 0 THEN 250 ELSE 438 END FROM numbers";
 
 fn some(text: &str) -> Option<String> {
     Some(text.to_owned())
@@ -37,6 +38,7 @@ fn indexed() -> Vec<(CdrFilter, &'static str)> {
         (CdrFilter { started: late, ..any() }, "account_started_at_call_id"),
         (CdrFilter { agent: some("1010"), ..any() }, "account_agent_started_at_call_id"),
         (CdrFilter { queue: some("q2"), ..any() }, "account_queue_started_at_call_id"),
+        (CdrFilter { poor_quality: true, ..any() }, "account_poor_started_at_call_id"),
         (
             CdrFilter { to_number: to_number.clone(), ..any() },
             "account_to_number_started_at_call_id",

@@ -2,6 +2,7 @@
 //! their end.
 use std::collections::BTreeSet;
 
+use yunling_domain::call_quality::Mos;
 use yunling_domain::conversation::ByeType;
 use yunling_domain::{ApplicationId, CallId, RequestId};
 use yunling_store::{
@@ -61,6 +62,9 @@ async fn forty(store: &Store) {
                     agent: ((n + seq) % 4 != 0).then(|| format!("100{}", (n + seq) % 2)),
                     queue: (seq > 0).then(|| if n < 20 { "sales" } else { "help" }.to_owned()),
                     cause: if seq == 2 { "failed" } else { "completed" }.to_owned(),
+                    mos: [None, Some(400), Some(399), Some(100), Some(438)]
+                        [usize::from((n + seq) % 5)]
+                    .map(Mos),
                     // A range of time may begin between a conversation's legs.
                     ..leg(
                         &like,
@@ -91,6 +95,7 @@ fn expected(legs: &[Cdr], filter: &CdrFilter) -> Vec<String> {
         || filter.from_number.is_some()
         || filter.agent.is_some()
         || filter.queue.is_some()
+        || filter.poor_quality
         || filter.trunk.is_some()
         || filter.cause.is_some();
     let is_dialled = |leg: &Cdr| {
@@ -101,18 +106,21 @@ fn expected(legs: &[Cdr], filter: &CdrFilter) -> Vec<String> {
     };
     let is_agents = |leg: &Cdr| given(&filter.agent, leg.agent.as_deref());
     let is_queued = |leg: &Cdr| given(&filter.queue, leg.queue.as_deref());
+    let is_poor = |leg: &Cdr| !filter.poor_quality || leg.mos.is_some_and(Mos::is_poor);
     let fits = |leg: &Cdr| {
         let answered = leg.bye_type.map_or(leg.result == 0, |bye_type| bye_type.number() >= 3);
         let all = || legs.iter().filter(|other| other.conversation_id == leg.conversation_id);
         let is_shown = match (&filter.to_number, &filter.agent, &filter.queue) {
             (None, Some(_), _) => is_agents(leg),
             (None, None, Some(_)) => is_queued(leg),
+            (None, None, None) if filter.poor_quality => is_poor(leg),
             _ => is_dialled(leg),
         };
         is_shown
             && all().any(is_dialled)
             && all().any(is_agents)
             && all().any(is_queued)
+            && all().any(is_poor)
             && filter.application.as_ref().is_none_or(|want| leg.application == *want)
             && filter.request_id.as_ref().is_none_or(|want| leg.request_id == *want)
             && filter.kind.is_none_or(|want| leg.kind == want)
@@ -152,6 +160,10 @@ fn filters() -> Vec<CdrFilter> {
         CdrFilter { queue: some("sales"), ..any() },
         CdrFilter { agent: some("1001"), queue: some("help"), ..any() },
         CdrFilter { to_number: some("+861"), agent: some("1001"), ..any() },
+        CdrFilter { poor_quality: true, ..any() },
+        CdrFilter { poor_quality: true, agent: some("1001"), ..any() },
+        CdrFilter { poor_quality: true, to_number: some("+861"), ..any() },
+        CdrFilter { poor_quality: true, cause: some("failed"), ..any() },
         CdrFilter { trunk: some("rare"), ..any() },
         CdrFilter { cause: some("failed"), ..any() },
         CdrFilter { kind: Some(RequestKind::Click), ..any() },

@@ -142,6 +142,7 @@ pub(crate) fn ending(attempt: &Attempt) -> Ending {
             queue: None,
             role: None,
             no_media: false,
+            mos: None,
         }],
         conversation: Some(NewConversation {
             id: queued.conversation_id.clone(),

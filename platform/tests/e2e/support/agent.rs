@@ -55,28 +55,35 @@ impl<'a> Agent<'a> {
 
     /// Waits for exactly these next events and returns the last. The notation is that of
     /// docs/spec/CONTACT-CENTRE.md (`up/2° completed/1 autoReady`), plus `hold=1` and `mute=0`.
+    /// `parties` events are skipped unless `cti.parties` is expected.
     pub(crate) async fn expect(&mut self, events: &str) -> Value {
         let mut last = Value::Null;
         for wanted in events.split(' ').flat_map(expand) {
-            self.seq += 1;
             let name = format!("{wanted} of `{events}` for agent {}", self.number);
-            let found = self.world.customer.wait_until(&name, PATIENCE, |callbacks| {
-                callbacks
-                    .iter()
-                    .rev()
-                    .filter(|one| one.path == AGENT_PATH)
-                    .find(|one| {
-                        one.field("seq") == self.seq.to_string()
-                            && one.field("agentNo") == self.number
-                    })
-                    .cloned()
-            });
-            let found = found.await;
-            found.verify().unwrap();
-            last = found.json();
+            last = self.next_event(&name).await;
+            while last["type"] == "cti.parties" && wanted != "cti.parties" {
+                last = self.next_event(&name).await;
+            }
             assert_eq!(notation(&last), wanted, "{name}: {last}");
         }
         last
+    }
+
+    async fn next_event(&mut self, name: &str) -> Value {
+        self.seq += 1;
+        let found = self.world.customer.wait_until(name, PATIENCE, |callbacks| {
+            callbacks
+                .iter()
+                .rev()
+                .filter(|one| one.path == AGENT_PATH)
+                .find(|one| {
+                    one.field("seq") == self.seq.to_string() && one.field("agentNo") == self.number
+                })
+                .cloned()
+        });
+        let found = found.await;
+        found.verify().unwrap();
+        found.json()
     }
 }
 

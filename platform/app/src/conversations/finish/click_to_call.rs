@@ -43,7 +43,10 @@ pub(super) fn records(
         false => national(&call.from_number),
     };
     let numbers: Vec<_> = calls.iter().map(from).zip(facts.legs.iter().map(shown)).collect();
-    let legs = calls.iter().zip(&numbers).map(|(call, (from, to))| leg_facts(call, from, to));
+    let legs = calls
+        .iter()
+        .zip(&numbers)
+        .map(|(call, (from, to))| leg_facts(call, from, to, Some(&facts.dispositions)));
     let body = CdrFacts {
         account: row.account.as_str(),
         application: row.application.as_str(),

@@ -3,11 +3,13 @@
 use crate::recordings::RecordingFacts;
 use std::sync::Arc;
 use yunling_domain::call_cause::CallCause;
+use yunling_domain::call_quality::Mos;
 use yunling_domain::centre::PhoneType;
 use yunling_domain::conversation::centre::{LegInfo, LegRole};
 use yunling_domain::conversation::{LegOutcome, Party, Role, Summary};
 use yunling_domain::{CallId, EndKind, Fault, Micros, Termination};
 use yunling_store::attempts::{Attempt, AttemptLane, NewAttempt};
+use yunling_store::centre::dispositions::Dispositions;
 
 /// A conversation that has ended.
 #[derive(Debug, Clone)]
@@ -26,12 +28,23 @@ pub struct ConversationFacts {
     pub is_masked: bool,
     /// The position of its last callback among its callbacks.
     pub seq: u32,
+    /// What its agents have chosen so far.
+    pub dispositions: Dispositions,
 }
 
 impl ConversationFacts {
-    /// With no bridge, recording, masking or earlier callback.
+    /// With no bridge, recording, masking, earlier callback or disposition.
     pub fn new(attempt: Attempt, summary: Summary, legs: Vec<LegRecord>) -> Self {
-        Self { attempt, summary, legs, bridged_at: None, recording: None, is_masked: false, seq: 0 }
+        Self {
+            attempt,
+            summary,
+            legs,
+            bridged_at: None,
+            recording: None,
+            is_masked: false,
+            seq: 0,
+            dispositions: Dispositions::new(),
+        }
     }
 
     /// When the last leg ended.
@@ -95,6 +108,8 @@ pub struct LegRecord {
     pub figures: Option<serde_json::Value>,
     /// It was answered, but no media arrived.
     pub no_media: bool,
+    /// The estimated audio quality.
+    pub mos: Option<Mos>,
     /// The rule of the gate that decided.
     pub rule: Option<String>,
     /// Present on contact-centre legs.
@@ -123,6 +138,7 @@ impl LegRecord {
             termination: None,
             figures: None,
             no_media: false,
+            mos: None,
             rule: row.rule.clone(),
             info: row.info.clone(),
         }

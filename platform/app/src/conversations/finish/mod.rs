@@ -148,6 +148,7 @@ fn cdr(row: &NewAttempt, leg: &LegRecord, kind: RequestKind) -> Cdr {
         input_key: None,
         figures: leg.figures.clone(),
         no_media: leg.no_media,
+        mos: leg.mos,
         rule: leg.rule.clone(),
         leg: leg.party.0,
         bye_type: None,

@@ -2,6 +2,7 @@
 
 use crate::compliance::number_privacy;
 use serde_json::Value;
+use yunling_domain::call_quality::Mos;
 use yunling_domain::words::{Failed, Words, why_failed};
 use yunling_domain::{CallId, Micros};
 use yunling_store::RequestKind;
@@ -48,6 +49,8 @@ pub struct Leg {
     pub sip_code: Option<u16>,
     /// What its media were like, where any flowed.
     pub quality: Option<Quality>,
+    /// Its estimated audio quality, once it is over.
+    pub mos: Option<Mos>,
 }
 
 /// What we received of a leg, and what its peer said that it received of ours.
@@ -93,6 +96,7 @@ impl Leg {
             why: record.answered_at.is_none().then(|| why_failed(&failed)),
             sip_code: record.sip_code,
             quality: record.figures.as_ref().and_then(Quality::of),
+            mos: record.mos,
         }
     }
 
@@ -119,6 +123,7 @@ impl Leg {
             why: None,
             sip_code: None,
             quality: None,
+            mos: None,
         }
     }
 

@@ -272,6 +272,7 @@ impl AgentState {
     fn end_wrap_up(&mut self, now: Micros, effects: &mut Vec<Effect>) -> bool {
         let Some(WrapUp { since, visit, .. }) = self.wrap_up.take() else { return false };
         effects.extend(visit.map(|(conversation, visit)| Effect::WrappedUp {
+            agent: Arc::clone(&self.config.number),
             conversation,
             visit,
             ms: now.ms_since(since),

@@ -190,6 +190,7 @@ pub enum Effect {
         sign_in: Option<SignIn>,
     },
     WrappedUp {
+        agent: Name,
         conversation: ConversationId,
         visit: u16,
         ms: i64,

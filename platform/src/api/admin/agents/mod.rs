@@ -111,8 +111,13 @@ struct AgentAction {
     flow: Option<String>,
     /// For `sendDtmf`: 1 to 32 of `0`-`9`, `*` and `#`.
     digits: Option<String>,
-    /// For `disposition`: one of the queue's `dispositions`.
+    /// For `disposition`: one of the `dispositions` of the call's queue or, without one, of the
+    /// agent's queues.
     disposition: Option<String>,
+    /// The call that the operation is meant for. It is refused if that is not the agent's current
+    /// call or, for supervision, the other agent's. For `disposition`: any call that the agent
+    /// answered.
+    conversation_sid: Option<String>,
 }
 
 /// An accepted operation.

@@ -91,7 +91,7 @@ struct QueueSummary {
     total: QueueMetrics,
     /// The intervals that had calls, oldest first.
     intervals: Vec<QueueInterval>,
-    /// The number of visits with each disposition.
+    /// How often each disposition was chosen. Each agent of a visit has their own.
     dispositions: BTreeMap<String, i64>,
 }
 
@@ -145,7 +145,8 @@ struct AgentSummary {
     calls: i64,
     /// Offers that rang out or were declined.
     missed: i64,
-    /// Answered queue visits. Talk, hold, wrap-up and handle time cover these.
+    /// Queue visits that the agent answered or took over. Talk, hold, wrap-up and handle time cover
+    /// the agent's own part of queue visits.
     queue_calls: i64,
     talk_ms: i64,
     hold_ms: i64,

@@ -6,6 +6,7 @@ use serde_json::Value;
 use yunling_app::App;
 use yunling_app::conversations::timeline::{Entry, Leg, Quality, Timeline};
 use yunling_domain::Micros;
+use yunling_domain::call_quality::Mos;
 
 use super::super::bilingual::Bilingual;
 use super::super::deliveries::CallbackDelivery;
@@ -126,6 +127,12 @@ struct TimelineLeg {
     /// Media quality, once the leg has ended and if it had media.
     #[oai(skip_serializing_if_is_none)]
     quality: Option<MediaQuality>,
+    /// The estimated mean opinion score (ITU-T G.107), from 1 to 4.5, once an answered leg has ended.
+    #[oai(skip_serializing_if_is_none)]
+    mos: Option<f64>,
+    /// Whether `mos` is low enough for the CDR filter `quality=poor`.
+    #[oai(skip_serializing_if_is_none)]
+    is_poor_quality: Option<bool>,
 }
 
 /// Reception statistics for a leg (RFC 3550).
@@ -207,6 +214,8 @@ impl From<Leg> for TimelineLeg {
             reason: leg.why.map(Bilingual::from),
             sip_code: leg.sip_code,
             quality: leg.quality.map(MediaQuality::from),
+            mos: leg.mos.map(Mos::value),
+            is_poor_quality: leg.mos.map(Mos::is_poor),
         }
     }
 }

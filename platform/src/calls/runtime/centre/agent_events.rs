@@ -108,7 +108,7 @@ impl Task<'_> {
             .get(&agent.number)
             .and_then(|agent| agent.pstn_number.as_ref())
             .filter(|_| call.phone == PhoneType::Pstn);
-        let queue = call.visit.as_ref().map_or("", |(queue, _)| queue);
+        let queue = call.visit.as_ref().map(|(queue, _)| &**queue);
         let number = Number::parse_dialable(&customer.number).ok();
         let call_type = match self.row.queued.info.as_ref().map(|info| (info.role, info.is_inbound))
         {
@@ -136,8 +136,8 @@ impl Task<'_> {
             "isBridged": if call.name == "answered" { flag(call.is_bridged) } else { json!("") },
             "coAgentNo": call.co_agent.as_deref().unwrap_or_default(),
             "userData": self.user_data.as_deref().unwrap_or_default(),
-            "queue": queue,
-            "dispositions": routing.queues.get(queue).map_or(&[][..], |queue| &queue.dispositions),
+            "queue": queue.unwrap_or_default(),
+            "dispositions": routing.dispositions(&agent.number, queue),
             "variables": json!(self.collected()).to_string(),
             "canControl": flag(call.can_control),
             "isResumed": "0",

@@ -37,22 +37,25 @@ pub(super) const NAMES: [&str; COLUMNS] = [
     "queue",
 ];
 
+/// Only localised tables have these, because programs depend on the API's columns.
+const EXTRA: [&str; 2] = ["mos", "disposition"];
+
 /// The columns of one file: the API's, or a selection with localised headers and values.
 pub(super) struct Layout {
     pub(super) headers: Vec<&'static str>,
-    /// Each column's position in [`NAMES`].
-    sources: Vec<usize>,
+    /// Each column's name, and its position in [`NAMES`] followed by [`EXTRA`].
+    sources: Vec<(usize, &'static str)>,
     language: Option<Lang>,
 }
 
 impl Layout {
     pub(super) fn of(language: Option<Lang>) -> Self {
         let (sources, headers) = match language {
-            None => NAMES.into_iter().enumerate().unzip(),
+            None => NAMES.into_iter().enumerate().zip(NAMES).unzip(),
             Some(language) => localised::headers(language)
                 .map(|(name, header)| {
-                    let source = NAMES.iter().position(|known| *known == name);
-                    (source.expect("localised columns are among the API's"), header)
+                    let source = NAMES.iter().chain(&EXTRA).position(|known| *known == name);
+                    ((source.expect("localised columns are known"), name), header)
                 })
                 .unzip(),
         };
@@ -60,12 +63,12 @@ impl Layout {
     }
 
     fn name(&self, column: usize) -> &'static str {
-        self.sources.get(column).map_or("", |source| NAMES[*source])
+        self.sources.get(column).map_or("", |(_, name)| name)
     }
 
     /// Columns that people add up.
     pub(super) fn is_number(&self, column: usize) -> bool {
-        matches!(self.name(column), "callSeq" | "duration" | "recordingDuration")
+        matches!(self.name(column), "callSeq" | "duration" | "recordingDuration" | "mos")
     }
 
     /// Columns of 14-digit times.
@@ -75,10 +78,13 @@ impl Layout {
 
     /// A row for each leg, newest first.
     pub(super) fn rows<'a>(&'a self, record: &'a CdrObject) -> impl Iterator<Item = Vec<&'a str>> {
-        rows(record).map(move |row| {
-            let cell = |source: &usize| match self.language {
-                Some(language) => localised::value(record, NAMES[*source], row[*source], language),
-                None => row[*source],
+        rows(record).zip(&record.cdrs).map(move |(row, leg)| {
+            let extra =
+                [&leg.mos, &leg.disposition].map(|cell| cell.as_deref().unwrap_or_default());
+            let cell = |&(source, name): &(usize, &str)| {
+                let value = row.get(source).copied().unwrap_or_else(|| extra[source - COLUMNS]);
+                self.language
+                    .map_or(value, |language| localised::value(record, name, value, language))
             };
             self.sources.iter().map(cell).collect()
         })

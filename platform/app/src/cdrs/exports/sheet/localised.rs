@@ -5,7 +5,7 @@ use yunling_domain::call_outcome::CallOutcome;
 use yunling_domain::cdr::CdrObject;
 
 /// The API's name of each column, and its Chinese and English header.
-const HEADERS: [(&str, &str, &str); 23] = [
+const HEADERS: [(&str, &str, &str); 25] = [
     ("startTime", "开始时间", "Start time"),
     ("callType", "类型", "Type"),
     ("from", "主叫号码", "Caller ID"),
@@ -29,6 +29,8 @@ const HEADERS: [(&str, &str, &str); 23] = [
     ("conversationSid", "通话 ID", "Conversation ID"),
     ("callSid", "呼叫 ID", "Call ID"),
     ("requestId", "请求 ID", "Request ID"),
+    ("mos", "音质（MOS）", "Audio quality (MOS)"),
+    ("disposition", "通话小结", "Disposition"),
 ];
 
 /// The API's name and the header of each column.

@@ -45,6 +45,8 @@ fn record(n: u32) -> CdrObject {
             agent: None,
             queue: None,
             no_media: false,
+            mos: Some(yunling_domain::call_quality::Mos(438)),
+            disposition: None,
         }],
         zone: chrono_tz::Asia::Shanghai,
     })
@@ -206,6 +208,7 @@ fn a_localised_workbook_has_headers_dates_and_names() {
     let cell = |row, column| sheet.get_value((row, column)).unwrap().clone();
     assert!(matches!(cell(10, 0), Data::DateTime(_)), "{:?}", cell(10, 0));
     assert_eq!(cell(10, 5), Data::Float(9.0));
+    assert_eq!(cell(10, 23), Data::Float(4.38));
     for (row, column, text) in
         [(0, 0, "开始时间"), (10, 1, "语音通知"), (10, 2, "01080001001"), (10, 7, "=\"订单\", <b>")]
     {

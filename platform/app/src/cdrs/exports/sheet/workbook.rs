@@ -203,7 +203,8 @@ fn push_row(
             && let Some(days) = serial_date(field)
         {
             to.push_str(&format!("<c s=\"1\"><v>{days}</v></c>"));
-        } else if is_number(column) && field.bytes().all(|byte| byte.is_ascii_digit()) {
+        } else if is_number(column) && field.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'.'))
+        {
             to.push_str("<c><v>");
             to.push_str(field);
             to.push_str("</v></c>");

@@ -1,0 +1,91 @@
+//! The dispositions that agents give their calls. Each agent has their own.
+
+use std::collections::{BTreeMap, HashMap};
+
+use sea_orm::{ConnectionTrait, Value};
+use yunling_domain::centre::Name;
+use yunling_domain::{AccountId, ConversationId, Micros};
+
+use crate::backend::values;
+use crate::{StoreError, backend};
+
+/// Stands for a call without a queue, because a key cannot be null.
+const NO_VISIT: i32 = -1;
+
+/// A conversation's dispositions, by agent number.
+pub type Dispositions = BTreeMap<String, String>;
+
+/// A call that an agent has answered, which a disposition applies to.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct AnsweredCall {
+    /// The conversation.
+    pub conversation: ConversationId,
+    /// The queue and the visit's number, for a queue call.
+    pub visit: Option<(Name, u16)>,
+    /// When the agent was connected.
+    pub at: Micros,
+}
+
+/// Sets or replaces an agent's disposition.
+pub async fn set(
+    tx: &impl ConnectionTrait,
+    account: &AccountId,
+    agent: &str,
+    call: &AnsweredCall,
+    disposition: &str,
+) -> Result<(), StoreError> {
+    let sql = "INSERT INTO call_disposition (account, conversation_id, visit, agent, answered_at, \
+               disposition) VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT (conversation_id, visit, agent) \
+               DO UPDATE SET disposition = excluded.disposition";
+    let visit = call.visit.as_ref().map_or(NO_VISIT, |(_, number)| i32::from(*number));
+    let values =
+        values![account.as_str(), call.conversation.as_str(), visit, agent, call.at.0, disposition];
+    backend::execute(tx, sql, values).await.map(drop)
+}
+
+/// The dispositions of these conversations. An agent who answered one twice has the later.
+pub async fn of_conversations(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    conversations: &[&ConversationId],
+) -> Result<HashMap<ConversationId, Dispositions>, StoreError> {
+    let mut found = HashMap::<ConversationId, Dispositions>::new();
+    if conversations.is_empty() {
+        return Ok(found);
+    }
+    let ids = conversations.iter().map(|id| [Value::from(id.as_str())]);
+    let (marks, mut values) = backend::rows(ids, &[Value::from("")]);
+    values.push(account.as_str().into());
+    let sql = format!(
+        "SELECT conversation_id, agent, disposition FROM call_disposition \
+         WHERE conversation_id IN ({marks}) AND account || '' = ? ORDER BY answered_at"
+    );
+    let rows: Vec<(String, String, String)> = backend::query(connection, &sql, values).await?;
+    for (conversation, agent, disposition) in rows {
+        found.entry(ConversationId::new(conversation)).or_default().insert(agent, disposition);
+    }
+    Ok(found)
+}
+
+/// The agent's last answered leg in a conversation that was bridged and has ended.
+pub async fn answered_call(
+    connection: &impl ConnectionTrait,
+    account: &AccountId,
+    agent: &str,
+    conversation: &ConversationId,
+) -> Result<Option<AnsweredCall>, StoreError> {
+    let sql = "SELECT c.answered_at, c.queue, (SELECT MAX(v.number) FROM queue_visit AS v \
+               WHERE v.conversation_id = c.conversation_id AND v.queue = c.queue \
+               AND v.entered_at <= c.answered_at) FROM \"call\" AS c \
+               WHERE c.conversation_id = ? AND c.account || '' = ? AND c.agent || '' = ? \
+               AND c.answered_at IS NOT NULL AND c.bye_type >= 3 \
+               AND COALESCE(c.role, '') <> 'supervisor' ORDER BY c.leg";
+    let values = values![conversation.as_str(), account.as_str(), agent];
+    let mut legs: Vec<(i64, Option<String>, Option<i32>)> =
+        backend::query(connection, sql, values).await?;
+    Ok(legs.pop().map(|(at, queue, number)| AnsweredCall {
+        conversation: conversation.clone(),
+        visit: queue.map(Name::from).zip(number.and_then(|number| u16::try_from(number).ok())),
+        at: Micros(at),
+    }))
+}

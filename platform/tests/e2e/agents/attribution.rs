@@ -1,0 +1,168 @@
+//! Which call and which agent a command, a disposition or a second of talk belongs to.
+
+#![expect(clippy::unwrap_used, reason = "a test fails by panicking")]
+
+use std::time::{Duration, Instant};
+
+use serde_json::{Value, json};
+
+use crate::support::agent::Agent;
+use crate::support::centre::{self, A, B, MUSIC, assert_has, call_in, customer, queue, report};
+use crate::support::ear::{Ear, connected};
+use crate::support::handsets::CALLER_HZ;
+use crate::support::page::{PASSWORD, Page};
+use crate::support::records::text;
+use crate::support::talks::{Talk, TalkWorld};
+use crate::support::world::World;
+
+fn disposition(value: &str, talk: Option<&Talk<'_>>) -> Value {
+    json!({ "disposition": value, "conversationSid": talk.map(|talk| &talk.sid) })
+}
+
+/// Each leg's disposition, newest first.
+async fn stored_dispositions(world: &World, talk: &Talk<'_>, expected: Value) {
+    let is_expected = |record: &Value| {
+        let legs = record["cdrs"].as_array().into_iter().flatten();
+        legs.map(|leg| leg["disposition"].clone()).collect::<Value>() == expected
+    };
+    world.api.poll(&format!("/api/v1/cdrs/{}", talk.sid), is_expected).await;
+}
+
+#[tokio::test]
+async fn each_agent_has_their_own_time_and_disposition() {
+    let account = json!({
+        "queues": [
+            queue(json!({ "dispositions": ["Passed on", "Solved"] })),
+            queue(json!({ "name": "trade", "dispositions": ["Solved", "Complaint"] })),
+        ],
+        "agents": [A.with(json!({ "queues": { "trade": 1 } })), B.with(json!({ "queues": null }))],
+    });
+    let TalkWorld { world, .. } = &mut centre::start(account).await;
+    let (phone, colleague) = (A.answering_phone(world).await, B.answering_phone(world).await);
+    let (mut a, mut b) = (Agent::login(world, A).await, Agent::login(world, B).await);
+    assert_eq!(a.try_act("disposition", disposition("Solved", None)).await.status, 409);
+    let (caller, first) = call_in(world, 0).await;
+    a.expect("up/2").await;
+    connected((&caller, CALLER_HZ), (&phone, A.hz)).await;
+    a.act_with("transfer", json!({ "agentNo": B.number })).await;
+    a.expect("up/3 completed/2").await;
+    b.expect("up/3").await;
+    connected((&caller, CALLER_HZ), (&colleague, B.hz)).await;
+    b.act("holdCall").await;
+    caller.hears_only(&[MUSIC.hz]).await;
+    b.act_with("disposition", disposition("Solved", None)).await;
+    assert_eq!(a.try_act("disposition", disposition("Complaint", None)).await.status, 400);
+    a.act_with("disposition", disposition("Passed on", None)).await;
+    assert_has(&a.expect("cti.disposition").await, disposition("Passed on", Some(&first)));
+    caller.hang_up().await;
+    let legs = json!([
+        { "agentNo": B.number, "disposition": "Solved" },
+        { "agentNo": A.number, "disposition": "Passed on" },
+        { "disposition": null },
+    ]);
+    assert_has(&first.record().await["cdrs"], legs);
+
+    let total = centre::queue_totals(world, |total| total["holdMs"].as_i64() > Some(0)).await;
+    let agents = world.api.get(&report("agents")).await.body["agents"].take();
+    let expected = [A, B].map(|seat| json!({ "agentNo": seat.number, "queueCalls": 1 }));
+    assert_has(&agents, json!(expected));
+    // The customer was also on hold while the transfer rang.
+    for field in ["talkMs", "holdMs"] {
+        let shares = [0, 1].map(|index| agents[index][field].as_i64().unwrap());
+        assert!(shares.iter().all(|ms| *ms > 0), "{agents}");
+        assert_eq!(total[field], shares.iter().sum::<i64>());
+    }
+
+    let callee = customer(world, 1).await;
+    let placed = a.act_with("callOut", json!({ "userNumber": callee.number })).await;
+    let second = Talk::of(world, text(&placed, "conversationSid"));
+    callee.answer().await;
+    let offered = a.expect("up/2° up/1").await["dispositions"].take();
+    assert_eq!(offered, json!(["Passed on", "Solved", "Complaint"]));
+    callee.hang_up().await;
+    second.record().await;
+    a.act_with("disposition", disposition("Complaint", None)).await;
+    stored_dispositions(world, &second, json!([null, "Complaint"])).await;
+    assert_eq!(b.try_act("disposition", disposition("Solved", Some(&second))).await.status, 409);
+    let queues = world.api.get(&report("queues")).await.body;
+    assert_eq!(queues["queues"][0]["dispositions"], json!({ "Passed on": 1, "Solved": 1 }));
+
+    let sid = first.sid.clone();
+    world.node.kill_9();
+    world.node.restart().await;
+    let first = Talk::of(world, &sid);
+    Agent::new(world, A).act_with("disposition", disposition("Solved", Some(&first))).await;
+    stored_dispositions(world, &first, json!(["Solved", "Solved", null])).await;
+    let queues = world.api.get(&report("queues")).await.body;
+    assert_eq!(queues["queues"][0]["dispositions"], json!({ "Solved": 2 }));
+}
+
+#[tokio::test]
+async fn a_command_never_reaches_the_next_call() {
+    let TalkWorld { world, .. } = &centre::start(json!({ "agents": [A.with(json!({}))] })).await;
+    let (phone, mut agent) = (A.answering_phone(world).await, Agent::login(world, A).await);
+    let (_first, ended) = call_in(world, 0).await;
+    agent.expect("up/2").await;
+    let (caller, next) = call_in(world, 1).await;
+    caller.hears_only(&[MUSIC.hz]).await;
+
+    let clicked = Instant::now();
+    agent.act("hangup").await;
+    agent.wait_for("conversationId", next.sid.as_str()).await;
+    if agent.try_act("hangup", json!({})).await.status == 200 {
+        return assert!(clicked.elapsed() >= Duration::from_secs(1), "the repeat ended a call");
+    }
+    agent.expect("completed/2 up/2").await;
+    for action in ["hangup", "answer", "bridge", "holdCall", "mute", "transfer", "sendDtmf"] {
+        let params = json!({ "conversationSid": ended.sid, "queue": "support", "digits": "1" });
+        let reply = agent.try_act(action, params).await;
+        assert!(reply.body.to_string().contains("22012"), "{action}: {reply:?}");
+    }
+    connected((&caller, CALLER_HZ), (&phone, A.hz)).await;
+    agent.act_with("hangup", json!({ "conversationSid": next.sid })).await;
+    agent.expect("completed/2").await;
+    let record = next.record().await;
+    for leg in record["cdrs"].as_array().unwrap() {
+        assert!(text(leg, "mos").parse::<f64>().unwrap() > 1.0, "{record}");
+    }
+}
+
+#[tokio::test]
+async fn a_page_that_opens_later_gets_the_same_state() {
+    let account = json!({
+        "queues": [queue(json!({ "wrap_up_s": 300, "dispositions": ["Solved"] }))],
+        "agents": [A.with(json!({ "password": PASSWORD }))],
+    });
+    let TalkWorld { world, .. } = &centre::start(account).await;
+    let (_phone, mut agent) = (A.answering_phone(world).await, Agent::login(world, A).await);
+    let (_, state) = Page::open(&world.node, A).await.unwrap();
+    assert_has(&state, json!({ "wrapUpSeconds": null, "lastCall": null, "lastDisposition": null }));
+    let (caller, talk) = call_in(world, 0).await;
+    agent.expect("up/2").await;
+    agent.act_with("disposition", disposition("Solved", None)).await;
+    let (mut page, state) = Page::open(&world.node, A).await.unwrap();
+    let resumed = page.until(|frame| frame["name"] == "disposition").await.unwrap();
+    assert_has(&resumed["data"], json!({ "disposition": "Solved", "isResumed": "1" }));
+
+    caller.hang_up().await;
+    let last = page.until(|frame| frame["data"]["callState"] == "idle").await.unwrap();
+    agent.expect("cti.disposition completed/2 completed").await;
+    tokio::time::sleep(Duration::from_secs(1)).await;
+    let mut masked = Page::connect(&world.node, "/cti").await.unwrap();
+    let credential = json!({ "resumeToken": state["resumeToken"], "encryptNumber": true });
+    let state = masked.ask("auth", Page::auth(A, &credential)).await.unwrap();
+    assert_has(&state, json!({ "pauseCause": "wrapup", "lastDisposition": "Solved" }));
+    let seconds = |field| text(&state, field).parse::<u32>().unwrap();
+    assert!(seconds("statusSeconds") >= 1, "{state}");
+    assert!(
+        (300..=301).contains(&(seconds("statusSeconds") + seconds("wrapUpSeconds"))),
+        "{state}"
+    );
+    assert!(text(&state, "lastCall").contains(&talk.sid), "{state}");
+    assert!(!text(&state, "lastCall").contains(&caller.number), "{state}");
+
+    agent.act("pause").await;
+    let (_, state) = Page::open(&world.node, A).await.unwrap();
+    assert_eq!(state.get("wrapUpSeconds"), None);
+    assert_eq!(serde_json::from_str::<Value>(text(&state, "lastCall")).unwrap(), last["data"]);
+}
