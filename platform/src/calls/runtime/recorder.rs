@@ -119,6 +119,7 @@ impl Task<'_> {
             Ok(place) => {
                 let recording = place.recording.to_string();
                 self.recorder = Recorder::Writing(Box::new(place));
+                self.is_recording_stopped = false;
                 self.record_all().await;
                 self.emit(at, None, EventBody::RecordingStarted { recording });
             }
@@ -132,7 +133,10 @@ impl Task<'_> {
     /// Tells the engine whom to record: the caller on the left, whoever else on the right. To be
     /// said again when somebody joins.
     pub(super) async fn record_all(&self) {
-        let Recorder::Writing(place) = &self.recorder else { return };
+        // The engine would take a stopped recording's ID for a new one.
+        let (Recorder::Writing(place), false) = (&self.recorder, self.is_recording_stopped) else {
+            return;
+        };
         let on = |side: fn(Role) -> bool| {
             let legs = self.legs.iter().filter(|leg| leg.place != LegPlace::Over);
             legs.filter(|leg| side(leg.role)).map(|leg| leg.id.clone()).collect()
@@ -170,6 +174,7 @@ impl Task<'_> {
                 leg: self.leg(Party::FIRST).id.clone(),
                 recording: self.recording_id(),
             };
+            self.is_recording_stopped = true;
             self.engine.command(stop).await;
         }
     }

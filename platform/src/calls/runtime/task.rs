@@ -68,6 +68,8 @@ pub(super) struct Task<'a> {
     pub(super) outbox: StatusOutbox,
     pub(super) live: Arc<Live>,
     pub(super) recorder: Recorder,
+    /// The recorder stays in `Writing` until the engine confirms the stop.
+    pub(super) is_recording_stopped: bool,
     /// A recording that the engine had not completed when the CDR was written.
     pub(super) late: Option<RecordingId>,
     pub(super) commands: mpsc::Receiver<Box<Mail>>,
@@ -122,6 +124,7 @@ impl<'a> Task<'a> {
             outbox: StatusOutbox::start(app.clone(), listener, context.closing.clone(), written),
             live,
             recorder: Recorder::Off,
+            is_recording_stopped: false,
             late: None,
             commands,
             pending: None,
