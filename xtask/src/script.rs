@@ -134,6 +134,14 @@ pub(crate) const SCRIPTS: &[Script] = &[
         postgres: false,
     },
     Script {
+        name: "desk_phones",
+        commands: &[&["python3", "-m", "checks", "platform/tests/desk_phones"]],
+        tools: &[PYTHON],
+        npm: &[],
+        python: Some("platform/tests/desk_phones/requirements.txt"),
+        postgres: false,
+    },
+    Script {
         name: "cluster",
         commands: &[&["python3", "-m", "checks", "platform/tests/cluster"]],
         tools: provision::CLUSTER_TESTS,
