@@ -170,10 +170,16 @@ pub struct AgentAction {
     /// Default: the application that the agent signed in to, else their first.
     #[serde(rename = "appSid", skip_serializing_if = "Option::is_none")]
     pub app_sid: Option<String>,
+    /// The call that the operation is meant for. It is refused if that is not the agent's current
+    /// call or, for supervision, the other agent's. For `disposition`: any call that the agent
+    /// answered.
+    #[serde(rename = "conversationSid", skip_serializing_if = "Option::is_none")]
+    pub conversation_sid: Option<String>,
     /// For `sendDtmf`: 1 to 32 of `0`-`9`, `*` and `#`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub digits: Option<String>,
-    /// For `disposition`: one of the queue's `dispositions`.
+    /// For `disposition`: one of the `dispositions` of the call's queue or, without one, of the
+    /// agent's queues.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disposition: Option<String>,
     /// A flow, for `transfer`.
@@ -376,7 +382,8 @@ pub struct AgentSummary {
     pub missed: i64,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub name: Option<String>,
-    /// Answered queue visits. Talk, hold, wrap-up and handle time cover these.
+    /// Queue visits that the agent answered or took over. Talk, hold, wrap-up and handle time cover
+    /// the agent's own part of queue visits.
     #[serde(rename = "queueCalls")]
     pub queue_calls: i64,
     #[serde(rename = "talkMs")]
@@ -815,6 +822,9 @@ pub struct Call {
     /// The confirmation key that was pressed.
     #[serde(rename = "inputKey", skip_serializing_if = "Option::is_none")]
     pub input_key: Option<String>,
+    /// The estimated mean opinion score (ITU-T G.107) of an answered call, from 1 to 4.5.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mos: Option<f64>,
     /// The Q.850 cause, if the network sent one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub q850: Option<u32>,
@@ -986,12 +996,19 @@ pub struct CallDetailLeg {
     pub call_sid: String,
     /// `completed`, `no-answer`, `time-out` or `failed`.
     pub cause: String,
+    /// The disposition that this leg's agent chose. Left out if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub disposition: Option<String>,
     /// Talk time in seconds, from answer to hang-up.
     pub duration: String,
     /// The caller ID.
     pub from: String,
     #[serde(rename = "hangupReason")]
     pub hangup_reason: String,
+    /// The estimated mean opinion score (ITU-T G.107), from `1.00` to `4.50`. Left out if the leg was
+    /// not answered or not measured.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mos: Option<String>,
     /// `1` if the call was answered but no media arrived from this party; otherwise left out.
     #[serde(rename = "noMedia", skip_serializing_if = "Option::is_none")]
     pub no_media: Option<String>,
@@ -1765,6 +1782,9 @@ pub struct CdrConditions {
     /// Filter by outcome.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub outcome: Option<CdrOutcome>,
+    /// Filter by any leg's audio quality.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub quality: Option<CdrQuality>,
     /// Filter by any leg's queue name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub queue: Option<String>,
@@ -2093,6 +2113,24 @@ pub struct CdrPushed {
     /// For a range, the background export that sends it and reports progress.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub export: Option<CdrExport>,
+}
+
+/// Audio quality. `poor` means a low `mos`, including an answered leg without media.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CdrQuality {
+    #[default]
+    #[serde(rename = "poor")]
+    Poor,
+}
+
+impl CdrQuality {
+    pub const ALL: &[Self] = &[Self::Poor];
+
+    pub fn as_str(self) -> &'static str {
+        match self {
+            Self::Poor => "poor",
+        }
+    }
 }
 
 /// An account to choose.
@@ -4647,7 +4685,7 @@ pub struct QueueStepDocument {
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct QueueSummary {
-    /// The number of visits with each disposition.
+    /// How often each disposition was chosen. Each agent of a visit has their own.
     pub dispositions: std::collections::BTreeMap<String, i64>,
     /// The intervals that had calls, oldest first.
     pub intervals: Vec<QueueInterval>,
@@ -5530,11 +5568,17 @@ pub struct TimelineLeg {
     pub call_id: String,
     #[serde(rename = "endedAt", skip_serializing_if = "Option::is_none")]
     pub ended_at: Option<String>,
+    /// Whether `mos` is low enough for the CDR filter `quality=poor`.
+    #[serde(rename = "isPoorQuality", skip_serializing_if = "Option::is_none")]
+    pub is_poor_quality: Option<bool>,
     /// The position in the conversation, from 0.
     pub leg: u32,
     /// The caller ID shown; on an incoming leg, the caller's number.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub line: Option<String>,
+    /// The estimated mean opinion score (ITU-T G.107), from 1 to 4.5, once an answered leg has ended.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub mos: Option<f64>,
     pub number: String,
     /// `completed`, `no-answer`, `time-out` or `failed`, once the leg has ended.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -135,4 +135,17 @@ export default async ({ account, application, api, open, signIn, until, picture 
   await picture(page, "usage");
   await page.getByLabel("月份").selectOption({ index: 2 });
   await page.getByText("该月没有通话").waitFor();
+
+  // 20 loses 5 % of its packets at random, so a short call may or may not be poor.
+  const { callid } = await api(`/Accounts/${account}/VoiceNotices`, { method: "POST", body: { ...batch, to: "13900107720" } });
+  const lossy = await until("the call ends", () => api(`/api/v1/cdrs/${callid}`).catch(() => false));
+  const { mos } = lossy.cdrs[0];
+  const isPoor = Number(mos) < 4;
+  await page.goto("/calls");
+  await page.getByRole("combobox", { name: "音质" }).selectOption({ label: "较差" });
+  await page.waitForURL(/quality=poor/);
+  await lists(...(isPoor ? ["13900107720"] : []));
+  await page.goto(`/conversations/${lossy.conversationSid}`);
+  await page.getByRole("cell", { name: `${isPoor ? "较差" : "良好"} ${mos}` }).waitFor();
+  await picture(page, "call-quality");
 };

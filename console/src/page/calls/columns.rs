@@ -10,7 +10,7 @@ use crate::{address, time, words};
 
 const KEPT_AS: &str = "yunling.calls.hidden";
 /// What is not shown unless it is chosen.
-const AT_FIRST: &str = "request application user_data cause";
+const AT_FIRST: &str = "request application user_data cause quality";
 
 /// A column with the name under which it is remembered.
 type Named = (&'static str, Column<CallDetailRecord>);
@@ -40,6 +40,7 @@ fn all() -> Vec<Named> {
                 of_leg(cdr, |leg| time::length(leg.duration.parse().unwrap_or(0.0)))
             }),
         ),
+        ("quality", column(t("最低 MOS", "Lowest MOS"), "num", |cdr| lowest_mos(cdr))),
         ("key", column(t("按键", "Key"), "num", |cdr| cdr.input_key.clone().into_any())),
         ("cause", column(t("SIP", "SIP"), "num", |cdr| of_leg(cdr, |leg| leg.sip_code.clone()))),
         (
@@ -65,6 +66,11 @@ fn agents(cdr: &CallDetailRecord) -> AnyView {
     agents.filter(|agent| !agent.is_empty()).collect::<Vec<_>>().join(", ").into_any()
 }
 
+fn lowest_mos(cdr: &CallDetailRecord) -> AnyView {
+    // Scores have a fixed width, so they sort as text.
+    cdr.cdrs.iter().filter_map(|leg| leg.mos.clone()).min().into_any()
+}
+
 fn result(cdr: &CallDetailRecord) -> AnyView {
     let outcome = cdr.outcome.unwrap_or(CdrOutcome::Failed);
     let tone = match outcome {
@@ -87,7 +93,11 @@ fn is_hidden(hidden: &str, name: &str) -> bool {
 /// The columns that are shown, tracked.
 pub fn shown(hidden: RwSignal<String>) -> Vec<Column<CallDetailRecord>> {
     let hidden = hidden.get();
-    let is_searched = |name: &str| name == "user_data" && !address::asked("userData").is_empty();
+    let is_searched = |name: &str| match name {
+        "user_data" => !address::asked("userData").is_empty(),
+        "quality" => !address::asked("quality").is_empty(),
+        _ => false,
+    };
     all()
         .into_iter()
         .filter(|(name, _)| !is_hidden(&hidden, name) || is_searched(name))

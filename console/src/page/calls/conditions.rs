@@ -6,7 +6,7 @@ use yunling_console_pure::is_suffix;
 
 use crate::address::asked;
 use crate::api::Request;
-use crate::api::types::{CallCause, CallType, CdrConditions, CdrOutcome};
+use crate::api::types::{CallCause, CallType, CdrConditions, CdrOutcome, CdrQuality};
 use crate::lang::t;
 use crate::part::{Field, choice, moment, text};
 use crate::{time, words};
@@ -46,6 +46,7 @@ pub fn present() -> CdrConditions {
         from: some("from").filter(|number| !is_suffix(number)),
         from_suffix: some("from").filter(|number| is_suffix(number)),
         outcome: CdrOutcome::ALL.iter().copied().find(|one| one.as_str() == result),
+        quality: CdrQuality::ALL.iter().copied().find(|one| one.as_str() == asked("quality")),
         queue: some("queue"),
         request_id: some("requestId"),
         result: result.parse().ok(),
@@ -85,6 +86,7 @@ pub fn fields(applications: &[(String, String)]) -> Vec<Field> {
         text("from", label("from")).example(digits),
         few("cause"),
         few("byeType"),
+        few("quality"),
         text("requestId", label("requestId")),
         text("trunk", label("trunk")),
         text("agent", label("agent")),
@@ -111,6 +113,7 @@ fn few(name: &'static str) -> Field {
             "notice", "captcha", "batch", "click", "campaign", "inbound", "agent", "queue", "flow",
         ],
         "cause" => &["completed", "no-answer", "time-out", "failed"],
+        "quality" => &["poor"],
         _ => &["0", "1", "2", "3", "4", "5"],
     };
     among(name, values.iter().map(|value| (*value, word(name, value))))
@@ -133,6 +136,7 @@ fn label(name: &str) -> &'static str {
         "callType" => t("类型", "Type"),
         "cause" => t("原因", "Cause"),
         "byeType" => t("挂机类型", "Hang-up reason"),
+        "quality" => t("音质", "Audio quality"),
         "application" => t("应用", "Application"),
         "since" => t("开始时间", "From"),
         "until" => t("结束时间", "To"),
@@ -159,6 +163,7 @@ fn word<'a>(name: &str, value: &'a str) -> &'a str {
         ("cause", "no-answer") => t("无人接听", "No answer"),
         ("cause", "time-out") => t("振铃超时", "Ring timeout"),
         ("cause", _) => t("接续失败", "Connection failed"),
+        ("quality", "poor") => t("较差", "Poor"),
         ("byeType", "0") => t("主叫未接通", "Caller not reached"),
         ("byeType", "1") => t("主叫提前挂断", "Caller abandoned"),
         ("byeType", "2") => t("被叫未接通", "Callee not reached"),

@@ -6,7 +6,7 @@ use yunling_console_pure::national;
 use super::{said, state};
 use crate::api::types::TimelineLeg;
 use crate::lang::t;
-use crate::part::{column, table};
+use crate::part::{Tone, badge, column, table};
 use crate::{time, words};
 
 /// The parties' names by the numbers of their legs.
@@ -63,6 +63,7 @@ pub fn view(legs: &[TimelineLeg]) -> AnyView {
         column(t("通话时长", "Talk time"), "num", |leg| {
             between(leg.answered_at.as_ref(), leg.ended_at.as_ref())
         }),
+        column(t("音质（MOS）", "Audio quality (MOS)"), "num", score),
         column(t("丢包率", "Packet loss"), "num", |leg| {
             quality(leg, |quality| format!("{} %", quality.lost_percent))
         }),
@@ -80,6 +81,15 @@ fn between(from: Option<&String>, to: Option<&String>) -> AnyView {
         }
         _ => "—".into_any(),
     }
+}
+
+fn score(leg: &TimelineLeg) -> AnyView {
+    let Some(mos) = leg.mos else { return "—".into_any() };
+    let (tone, word) = match leg.is_poor_quality {
+        Some(true) => (Tone::Warn, t("较差", "Poor")),
+        _ => (Tone::Good, t("良好", "Good")),
+    };
+    badge(tone, &format!("{word} {mos:.2}"))
 }
 
 fn quality(leg: &TimelineLeg, show: fn(&crate::api::types::MediaQuality) -> String) -> AnyView {

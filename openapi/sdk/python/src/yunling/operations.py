@@ -1825,14 +1825,15 @@ class Operations:
         user_data: str | None = None,
         to_suffix: str | None = None,
         from_suffix: str | None = None,
+        quality: t.CdrQuality | None = None,
     ) -> Pages[t.CallDetailRecord, t.CdrPage]:
         """Search CDRs
 
         Returns a page of the account's ended conversations of all types, newest first. Each appears
         once, at its first matching leg. Filters are combined with AND. `requestId`, `to`, `agent`,
-        `queue`, `from`, `application`, `userData` and the time range use an index. Other filters scan
-        up to 50,000 records per page; `scannedUntil` shows where the scan stopped, and `nextCursor`
-        continues it. No total is returned. Requires the `calls:read` scope.
+        `queue`, `quality`, `from`, `application`, `userData` and the time range use an index. Other
+        filters scan up to 50,000 records per page; `scannedUntil` shows where the scan stopped, and
+        `nextCursor` continues it. No total is returned. Requires the `calls:read` scope.
 
         :param application: Filter by application.
         :param request_id: Filter by request ID.
@@ -1854,12 +1855,13 @@ class Operations:
         :param user_data: Filter by exact user data.
         :param to_suffix: Filter by the last 4 to 15 digits of any leg's called number.
         :param from_suffix: Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller.
+        :param quality: Filter by any leg's audio quality.
         """
         return self._transport.pages(
             "cdrs",
             "GET",
             "/api/v1/cdrs",
-            query={"application": application, "requestId": request_id, "callType": call_type, "to": to, "from": from_, "agent": agent, "queue": queue, "trunk": trunk, "cause": cause, "result": result, "byeType": bye_type, "since": since, "until": until, "limit": limit, "cursor": cursor, "outcome": outcome, "userData": user_data, "toSuffix": to_suffix, "fromSuffix": from_suffix},
+            query={"application": application, "requestId": request_id, "callType": call_type, "to": to, "from": from_, "agent": agent, "queue": queue, "trunk": trunk, "cause": cause, "result": result, "byeType": bye_type, "since": since, "until": until, "limit": limit, "cursor": cursor, "outcome": outcome, "userData": user_data, "toSuffix": to_suffix, "fromSuffix": from_suffix, "quality": quality},
         )
 
     def push_cdrs(

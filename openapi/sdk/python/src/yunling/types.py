@@ -133,10 +133,17 @@ class AgentAction(TypedDict):
     """The other agent, for `transfer`, `consult`, `monitor`, `whisper` and `barge`."""
     appSid: NotRequired[str]
     """Default: the application that the agent signed in to, else their first."""
+    conversationSid: NotRequired[str]
+    """The call that the operation is meant for. It is refused if that is not the agent's current
+    call or, for supervision, the other agent's. For `disposition`: any call that the agent
+    answered.
+    """
     digits: NotRequired[str]
     """For `sendDtmf`: 1 to 32 of `0`-`9`, `*` and `#`."""
     disposition: NotRequired[str]
-    """For `disposition`: one of the queue's `dispositions`."""
+    """For `disposition`: one of the `dispositions` of the call's queue or, without one, of the
+    agent's queues.
+    """
     flow: NotRequired[str]
     """A flow, for `transfer`."""
     number: NotRequired[str]
@@ -279,7 +286,9 @@ class AgentSummary(TypedDict):
     """Offers that rang out or were declined."""
     name: NotRequired[str]
     queueCalls: int
-    """Answered queue visits. Talk, hold, wrap-up and handle time cover these."""
+    """Queue visits that the agent answered or took over. Talk, hold, wrap-up and handle time cover
+    the agent's own part of queue visits.
+    """
     talkMs: int
     wrapUpMs: int
 
@@ -609,6 +618,8 @@ Call = TypedDict(
         "from": 'NotRequired[str]',
         # The confirmation key that was pressed.
         "inputKey": 'NotRequired[str]',
+        # The estimated mean opinion score (ITU-T G.107) of an answered call, from 1 to 4.5.
+        "mos": 'NotRequired[float]',
         # The Q.850 cause, if the network sent one.
         "q850": 'NotRequired[int]',
         # The queue that the call came through.
@@ -718,11 +729,16 @@ CallDetailLeg = TypedDict(
         "callSid": 'str',
         # `completed`, `no-answer`, `time-out` or `failed`.
         "cause": 'str',
+        # The disposition that this leg's agent chose. Left out if there is none.
+        "disposition": 'NotRequired[str]',
         # Talk time in seconds, from answer to hang-up.
         "duration": 'str',
         # The caller ID.
         "from": 'str',
         "hangupReason": 'str',
+        # The estimated mean opinion score (ITU-T G.107), from `1.00` to `4.50`. Left out if the leg was
+        # not answered or not measured.
+        "mos": 'NotRequired[str]',
         # `1` if the call was answered but no media arrived from this party; otherwise left out.
         "noMedia": 'NotRequired[str]',
         # The queue that the call came through. Notifications, verification codes and click-to-call have
@@ -1249,6 +1265,8 @@ CdrConditions = TypedDict(
         "fromSuffix": 'NotRequired[str]',
         # Filter by outcome.
         "outcome": 'NotRequired[CdrOutcome]',
+        # Filter by any leg's audio quality.
+        "quality": 'NotRequired[CdrQuality]',
         # Filter by any leg's queue name.
         "queue": 'NotRequired[str]',
         # Filter by request ID.
@@ -3225,7 +3243,7 @@ class QueueStepDocument(TypedDict):
 class QueueSummary(TypedDict):
     """One queue's figures."""
     dispositions: dict[str, int]
-    """The number of visits with each disposition."""
+    """How often each disposition was chosen. Each agent of a visit has their own."""
     intervals: list[QueueInterval]
     """The intervals that had calls, oldest first."""
     queue: str
@@ -3681,10 +3699,14 @@ class TimelineLeg(TypedDict):
     answeredAt: NotRequired[str]
     callId: str
     endedAt: NotRequired[str]
+    isPoorQuality: NotRequired[bool]
+    """Whether `mos` is low enough for the CDR filter `quality=poor`."""
     leg: int
     """The position in the conversation, from 0."""
     line: NotRequired[str]
     """The caller ID shown; on an incoming leg, the caller's number."""
+    mos: NotRequired[float]
+    """The estimated mean opinion score (ITU-T G.107), from 1 to 4.5, once an answered leg has ended."""
     number: str
     outcome: NotRequired[str]
     """`completed`, `no-answer`, `time-out` or `failed`, once the leg has ended."""
@@ -4082,7 +4104,9 @@ class AgentEventCallback(TypedDict):
     agentNo: NotRequired[str]
     """The agent."""
     conversationSid: NotRequired[str]
-    """The conversation, for call events."""
+    """The conversation, for call and disposition events."""
+    disposition: NotRequired[str]
+    """What the agent chose, for disposition events."""
     eventName: NotRequired[str]
     """What happened, for status and call events."""
     seq: str
@@ -4379,6 +4403,10 @@ CdrFileFormat = Literal["csv", "jsonl", "xlsx"]
 # How a conversation turned out. `not_connected` means that one party was on the line and was never
 # connected to the other.
 CdrOutcome = Literal["answered", "no_answer", "busy", "declined", "no_such_number", "failed", "not_dialled", "not_connected"]
+
+
+# Audio quality. `poor` means a low `mos`, including an answered leg without media.
+CdrQuality = Literal["poor"]
 
 
 # How a content is spoken.

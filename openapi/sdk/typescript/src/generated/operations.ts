@@ -2004,9 +2004,9 @@ export class Operations {
    *
    * Returns a page of the account's ended conversations of all types, newest first. Each appears
    * once, at its first matching leg. Filters are combined with AND. `requestId`, `to`, `agent`,
-   * `queue`, `from`, `application`, `userData` and the time range use an index. Other filters scan
-   * up to 50,000 records per page; `scannedUntil` shows where the scan stopped, and `nextCursor`
-   * continues it. No total is returned. Requires the `calls:read` scope.
+   * `queue`, `quality`, `from`, `application`, `userData` and the time range use an index. Other
+   * filters scan up to 50,000 records per page; `scannedUntil` shows where the scan stopped, and
+   * `nextCursor` continues it. No total is returned. Requires the `calls:read` scope.
    */
   listCdrs(
     parameters?: {
@@ -2051,6 +2051,8 @@ export class Operations {
       toSuffix?: string;
       /** Filter by the last 4 to 15 digits of any leg's caller ID or inbound caller. */
       fromSuffix?: string;
+      /** Filter by any leg's audio quality. */
+      quality?: t.CdrQuality;
     },
     options?: CallOptions,
   ): Pages<t.CallDetailRecord, t.CdrPage> {

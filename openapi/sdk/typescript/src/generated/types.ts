@@ -130,9 +130,18 @@ export interface AgentAction {
   agentNo?: string;
   /** Default: the application that the agent signed in to, else their first. */
   appSid?: string;
+  /**
+   * The call that the operation is meant for. It is refused if that is not the agent's current
+   * call or, for supervision, the other agent's. For `disposition`: any call that the agent
+   * answered.
+   */
+  conversationSid?: string;
   /** For `sendDtmf`: 1 to 32 of `0`-`9`, `*` and `#`. */
   digits?: string;
-  /** For `disposition`: one of the queue's `dispositions`. */
+  /**
+   * For `disposition`: one of the `dispositions` of the call's queue or, without one, of the
+   * agent's queues.
+   */
   disposition?: string;
   /** A flow, for `transfer`. */
   flow?: string;
@@ -285,7 +294,10 @@ export interface AgentSummary {
   /** Offers that rang out or were declined. */
   missed: number;
   name?: string;
-  /** Answered queue visits. Talk, hold, wrap-up and handle time cover these. */
+  /**
+   * Queue visits that the agent answered or took over. Talk, hold, wrap-up and handle time cover
+   * the agent's own part of queue visits.
+   */
   queueCalls: number;
   talkMs: number;
   wrapUpMs: number;
@@ -631,6 +643,8 @@ export interface Call {
   from?: string;
   /** The confirmation key that was pressed. */
   inputKey?: string;
+  /** The estimated mean opinion score (ITU-T G.107) of an answered call, from 1 to 4.5. */
+  mos?: number;
   /** The Q.850 cause, if the network sent one. */
   q850?: number;
   /** The queue that the call came through. */
@@ -743,11 +757,18 @@ export interface CallDetailLeg {
   callSid: string;
   /** `completed`, `no-answer`, `time-out` or `failed`. */
   cause: string;
+  /** The disposition that this leg's agent chose. Left out if there is none. */
+  disposition?: string;
   /** Talk time in seconds, from answer to hang-up. */
   duration: string;
   /** The caller ID. */
   from: string;
   hangupReason: string;
+  /**
+   * The estimated mean opinion score (ITU-T G.107), from `1.00` to `4.50`. Left out if the leg was
+   * not answered or not measured.
+   */
+  mos?: string;
   /** `1` if the call was answered but no media arrived from this party; otherwise left out. */
   noMedia?: string;
   /**
@@ -1294,6 +1315,8 @@ export interface CdrConditions {
   fromSuffix?: string;
   /** Filter by outcome. */
   outcome?: CdrOutcome;
+  /** Filter by any leg's audio quality. */
+  quality?: CdrQuality;
   /** Filter by any leg's queue name. */
   queue?: string;
   /** Filter by request ID. */
@@ -1478,6 +1501,9 @@ export interface CdrPushed {
   /** For a range, the background export that sends it and reports progress. */
   export?: CdrExport;
 }
+
+/** Audio quality. `poor` means a low `mos`, including an answered leg without media. */
+export type CdrQuality = "poor";
 
 /** An account to choose. */
 export interface Choice {
@@ -3381,7 +3407,7 @@ export interface QueueStepDocument {
 
 /** One queue's figures. */
 export interface QueueSummary {
-  /** The number of visits with each disposition. */
+  /** How often each disposition was chosen. Each agent of a visit has their own. */
   dispositions: Record<string, number>;
   /** The intervals that had calls, oldest first. */
   intervals: QueueInterval[];
@@ -3885,10 +3911,14 @@ export interface TimelineLeg {
   answeredAt?: string;
   callId: string;
   endedAt?: string;
+  /** Whether `mos` is low enough for the CDR filter `quality=poor`. */
+  isPoorQuality?: boolean;
   /** The position in the conversation, from 0. */
   leg: number;
   /** The caller ID shown; on an incoming leg, the caller's number. */
   line?: string;
+  /** The estimated mean opinion score (ITU-T G.107), from 1 to 4.5, once an answered leg has ended. */
+  mos?: number;
   number: string;
   /** `completed`, `no-answer`, `time-out` or `failed`, once the leg has ended. */
   outcome?: string;
@@ -4314,8 +4344,10 @@ export interface AgentEventCallback {
   accountSid: string;
   /** The agent. */
   agentNo?: string;
-  /** The conversation, for call events. */
+  /** The conversation, for call and disposition events. */
   conversationSid?: string;
+  /** What the agent chose, for disposition events. */
+  disposition?: string;
   /** What happened, for status and call events. */
   eventName?: string;
   /** Orders the events of one stream. */
@@ -4458,12 +4490,16 @@ export interface ConversationRecordCallback {
     callSid?: string;
     /** Why it ended. */
     cause?: string;
+    /** Addition: the disposition that this leg's agent chose before the call ended; otherwise left out. */
+    disposition?: string;
     /** Talk time in seconds, from answer to hang-up. */
     duration?: string;
     /** The caller ID. */
     from?: string;
     /** Addition. */
     hangupReason?: string;
+    /** Addition: the estimated mean opinion score (ITU-T G.107), from `1.00` to `4.50`. Left out if the leg was not answered or not measured. */
+    mos?: string;
     /** Addition: `1` if the call was answered but no media arrived from this party; otherwise left out. */
     noMedia?: string;
     /** Addition: the queue that the call came through. Click-to-call has none. */
