@@ -34,6 +34,8 @@ export class Agent {
   private error?: string;
   private logins = 0;
   private isDialling = false;
+  /** The last `callOut` got no audio. The server reports that only by pausing an agent who was ready. */
+  private wasSilent = false;
   private started?: (reply: Reply<object>) => void;
 
   constructor(readonly params: InitialParams, private readonly host: Host) {
@@ -185,7 +187,11 @@ export class Agent {
     if (!this.state) return;
     const wasBusy = isBusy(this.state);
     this.state = reduce(this.state, event, Date.now());
-    if (event.name === "call") this.isDialling = false;
+    if (event.name === "status") this.wasSilent &&= event.data.pauseCause === "no_audio";
+    if (event.name === "call") {
+      this.wasSilent = this.isDialling && this.phone.isSilent && event.data.failedSide === "agent" && event.data.failedCause === "failed";
+      this.isDialling = false;
+    }
     if (wasBusy && !isBusy(this.state)) this.releaseAudio();
     this.syncPhone();
     this.emit(event.name, event.data);
@@ -205,7 +211,7 @@ export class Agent {
 
   private syncPhone(): void {
     if (this.error) return;
-    this.warn("noAudio", this.usesWebPhone && this.state?.pauseCause === "no_audio");
+    this.warn("noAudio", this.usesWebPhone && (this.wasSilent || this.state?.pauseCause === "no_audio"));
     if (!this.usesWebPhone) {
       if (this.logins === 0) this.phone.stop();
     } else if (!this.phone.isAttached) this.phone.maintain();

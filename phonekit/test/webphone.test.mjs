@@ -189,3 +189,18 @@ test("a second answer does not restart audio that is still connecting", async (t
   assert.deepEqual(replies.map(({ statusCode }) => statusCode), ["22012", "00000", "90010"]);
   assert.deepEqual(server.received("answer"), [{ conversationSid: "CV0" }]);
 });
+
+test("a paused agent, whose status does not change, is warned when a callOut gets no audio", async (t) => {
+  const { server, page, kit } = await signedIn(t);
+  for (const [failedCause, warnings] of [["canceled", []], ["failed", ["noAudio 1"]]]) {
+    await kit.callOut({ userNumber: "13800138000" });
+    server.invite({ auto: true });
+    await server.response(200);
+    server.event("call", callEvent("failed", "1", "idle", { failedCause, failedSide: "agent" }));
+    await page.flush();
+    assert.deepEqual(page.warnings, warnings);
+  }
+  server.event("call", callEvent("initiated", "1", "ringing"));
+  await page.flush();
+  assert.deepEqual(page.warnings, ["noAudio 1", "noAudio 0"]);
+});

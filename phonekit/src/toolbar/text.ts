@@ -83,6 +83,8 @@ const TEXT = {
   hintSignedOut: { zh: "签入后即可接听和拨打电话。", en: "Sign in to make and receive calls." },
   hintReady: { zh: "正在等待来电。", en: "Waiting for a call." },
   hintPaused: { zh: "暂停期间不分配排队来电，仍可外呼。", en: "Queue calls are paused. You can still dial out." },
+  hintNoMicrophone: { zh: "麦克风恢复后将自动就绪。", en: "Calls resume when the microphone is back." },
+  hintNoAudio: { zh: "网络恢复后，请切换为就绪。", en: "Select Ready once the network is fixed." },
   hintDraft: { zh: "按 Enter 确认，按 Esc 取消。", en: "Enter confirms. Esc cancels." },
   hintHeld: { zh: "客户正在听等待音乐。", en: "The customer hears hold music." },
   hintMuted: { zh: "已静音，对方听不到您的声音。", en: "You are muted." },

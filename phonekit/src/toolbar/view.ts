@@ -116,6 +116,8 @@ function summary(state: AgentState, t: Translate): string {
   const hasLeft = state.parties && !isIncoming(call);
   if (isBusy(state)) return join(call?.queue && `${t("queue")} ${call.queue}`, hasLeft ? "" : colleague(call));
   if (!state.workStatus) return t("hintSignedOut");
+  if (state.pauseCause === "no_microphone" && !lastCall) return t("hintNoMicrophone");
+  if (state.pauseCause === "no_audio" && !lastCall) return t("hintNoAudio");
   if (lastCall) return join(t("lastCall"), lastCall.userNumberShown, t(outcome(lastCall)));
   return t(state.workStatus === "ready" ? "hintReady" : "hintPaused");
 }

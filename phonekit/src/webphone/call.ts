@@ -26,6 +26,8 @@ interface Context {
 
 /** One SIP session and its audio. */
 export class Call {
+  /** Answered, but the audio has never connected. */
+  isSilent = false;
   private phase: "ringing" | "answering" | "answered" | "ended" = "ringing";
   private stream?: MediaStream;
   private hasRung = false;
@@ -108,6 +110,7 @@ export class Call {
     }
     if (!this.isUnanswered) throw new Failure("notRinging");
     this.phase = "answered";
+    this.isSilent = true;
     this.context.speaker.stop();
     try {
       this.session.answer({ mediaStream: this.stream, pcConfig: { iceServers: this.context.iceServers() } });
@@ -135,12 +138,11 @@ export class Call {
   private watch(peer: RTCPeerConnection): void {
     const { speaker, warn } = this.context;
     peer.addEventListener("track", ({ track }) => speaker.play(new MediaStream([track])));
-    let hasConnected = false;
     const isConnecting = (): boolean => ["new", "connecting"].includes(peer.connectionState);
     this.lossTimer = setTimeout(() => isConnecting() && warn("media", true), CONNECT_MS);
     peer.addEventListener("connectionstatechange", () => {
-      if (isConnecting() && !hasConnected) return;
-      hasConnected = true;
+      if (peer.connectionState === "connected") this.isSilent = false;
+      if (isConnecting() && this.isSilent) return;
       clearTimeout(this.lossTimer);
       if (peer.connectionState === "connected") warn("media", false);
       if (peer.connectionState === "failed") this.end(true);

@@ -40,6 +40,7 @@ export class WebPhone {
   private isWanted = false;
   /** What the server assumes for this connection. */
   private isMicrophoneReported = true;
+  private latestCall?: Call;
   private account?: AuthData;
   private registration?: Registration;
   private connecting?: Promise<void>;
@@ -51,6 +52,11 @@ export class WebPhone {
 
   constructor(ringtoneUrl: string, private readonly connection: Connection, private readonly owner: Owner) {
     this.speaker = new Speaker(ringtoneUrl, owner.warn);
+  }
+
+  /** Whether the latest call, which may have ended, was answered and never had audio. */
+  get isSilent(): boolean {
+    return Boolean(this.latestCall?.isSilent);
   }
 
   configure(account: AuthData): void {
@@ -132,7 +138,7 @@ export class WebPhone {
 
   private invited({ session, request }: RTCSessionEvent): void {
     this.call?.end();
-    const call = (this.call = new Call(session, {
+    const call = (this.call = this.latestCall = new Call(session, {
       speaker: this.speaker,
       microphone: this.microphone,
       iceServers: () => this.account?.iceServers ?? [],
