@@ -108,11 +108,11 @@ async fn a_command_never_reaches_the_next_call() {
 
     let clicked = Instant::now();
     agent.act("hangup").await;
-    agent.wait_for("conversationId", next.sid.as_str()).await;
+    agent.expect("completed/2 initiated/2").await;
     if agent.try_act("hangup", json!({})).await.status == 200 {
         return assert!(clicked.elapsed() >= Duration::from_secs(1), "the repeat ended a call");
     }
-    agent.expect("completed/2 up/2").await;
+    agent.expect("ringing/2 answered/2").await;
     for action in ["hangup", "answer", "bridge", "holdCall", "mute", "transfer", "sendDtmf"] {
         let params = json!({ "conversationSid": ended.sid, "queue": "support", "digits": "1" });
         let reply = agent.try_act(action, params).await;
