@@ -356,6 +356,10 @@ impl Leg {
             || matches!(kind, Some(EndKind::SessionExpired | EndKind::ConnectionLost))
     }
 
+    pub(super) fn answered_at(&self) -> Option<Micros> {
+        self.answered_at
+    }
+
     pub(super) fn was_answered(&self) -> bool {
         self.answered_at.is_some()
     }

@@ -86,7 +86,7 @@ pub enum Release {
     Withdrawn,
     /// The phone was busy or unreachable, or hung up before the bridge.
     Unavailable,
-    /// The WebPhone picked up, but its audio did not connect.
+    /// The phone picked up, but its audio did not connect.
     NoAudio,
     /// No trunk had a free channel, so no PSTN phone is tried for a while.
     NoChannel,

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::members::{Member, Part, Subject};
-use super::{AgentEvent, Centre, Effect, Stage, Subtype};
+use super::{AgentEvent, Centre, Effect, LegRole, Stage, Subtype, Visit};
 use crate::EndKind;
 use crate::call_cause::CallCause;
 use crate::centre::acd::{Exit, Release, Request};
@@ -67,7 +67,10 @@ impl Centre {
 
     fn on_owner_left(&mut self, owner: &Member, why: HangUpWhy, core: &mut Core) {
         let is_lost = core.leg(owner.party).is_some_and(Leg::is_lost);
-        let is_unintended = (is_lost && self.is_parked) || self.has_just_failed_transfer(owner);
+        // A customer whom the agent has dialled did not ask for a queue.
+        let was_never_heard = owner.has_no_audio && owner.party != Party::FIRST;
+        let is_unintended =
+            (is_lost && self.is_parked) || was_never_heard || self.has_just_failed_transfer(owner);
         if is_lost || !self.hang_up_transfers(owner) {
             let is_alone = !is_lost && !is_unintended && self.barging(core).is_none();
             if is_alone && self.has_private_line() {
@@ -82,8 +85,36 @@ impl Centre {
         self.remove(owner.party, why, core);
         match self.hand_over(owner, core) {
             true => {}
+            false if was_never_heard && self.is_only_handler(owner.party) => {
+                self.undo_answer(owner.party, core)
+            }
             false if is_unintended => self.return_to_queue(core),
             false => self.end_after(owner.party, core),
+        }
+    }
+
+    fn is_only_handler(&self, party: Party) -> bool {
+        let mut legs = self.legs.iter().enumerate();
+        legs.all(|(index, leg)| leg.role != LegRole::Handler || index == usize::from(party.0))
+    }
+
+    /// The customer's first agent was never heard, so the call is not answered yet.
+    fn undo_answer(&mut self, owner: Party, core: &mut Core) {
+        core.bridged_at = None;
+        self.change_leg(owner, core, |leg| leg.role = LegRole::Offered);
+        if let Some(Visit { agent, talk_ms, hold_ms, shares, .. }) =
+            self.visit.as_mut().map(|visit| &mut visit.record)
+        {
+            (*agent, *talk_ms, *hold_ms, *shares) = (None, 0, 0, Vec::new());
+        }
+        self.transferred_by = None;
+        self.release_customer(core);
+        if !self.wait_again(core) {
+            return self.say_goodbye(Segment::AgentsBusy, core);
+        }
+        if let Some(visit) = &mut self.visit {
+            (visit.record.exit, visit.is_returned) = (None, false);
+            core.put(Effect::Visit(visit.record.clone()));
         }
     }
 
@@ -216,8 +247,8 @@ impl Centre {
         };
         let end = own_outcome.as_ref().map(|outcome| outcome.termination.kind);
         let release = match (self.visit_key(&member), &self.stage) {
+            _ if member.has_no_audio || end == Some(EndKind::MediaFailed) => Release::NoAudio,
             (visit, _) if member.is_bridged => Release::Talked { visit },
-            _ if end == Some(EndKind::MediaFailed) => Release::NoAudio,
             (Some((queue, _)), Stage::Waiting(_)) if is_missed && member.part == Part::Offered => {
                 Release::Missed { queue }
             }

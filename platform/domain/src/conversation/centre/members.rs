@@ -52,6 +52,8 @@ pub(super) struct Member {
     pub(super) is_muted: bool,
     /// Its phone has put this line on hold.
     pub(super) is_holding: bool,
+    /// Its SIP phone has answered, but has never sent audio.
+    pub(super) has_no_audio: bool,
     /// When its REFER last failed, unless it has resumed the call since.
     pub(super) refer_failed_at: Option<Micros>,
     /// Where its phone has forwarded the call.
@@ -94,6 +96,7 @@ impl Member {
             number: None,
             is_muted: false,
             is_holding: false,
+            has_no_audio: false,
             refer_failed_at: None,
             forward_to: None,
             is_ready: false,

@@ -187,6 +187,7 @@ impl Centre {
             }
             Event::Leg(party, LegEvent::MediaLost { silent_ms }) => {
                 core.effects.emit(party, EventBody::MediaLost { silent_ms });
+                self.note_silence(party, silent_ms, core);
                 core.hang_up(party, HangUpWhy::MediaLost);
                 return self.on(Event::Leg(party, LegEvent::Left), core);
             }

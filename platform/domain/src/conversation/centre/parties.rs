@@ -16,7 +16,7 @@ impl Centre {
         }
         for index in 0..self.members.len() {
             let member = &self.members[index];
-            if member.own.is_none() || !is_listed(member) {
+            if !is_listed(member) {
                 continue;
             }
             let parties = self.parties_for(member, groups, core);

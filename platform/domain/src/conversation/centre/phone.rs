@@ -1,4 +1,4 @@
-//! A SIP phone's own keys: hold, transfer (REFER) and forward (3xx).
+//! What a SIP phone does by itself: hold, transfer (REFER), forward (3xx), and send no audio.
 
 use super::members::{Member, Part};
 use super::{AgentEvent, Centre, Effect, Stage, Target};
@@ -10,6 +10,9 @@ use crate::conversation::core::Core;
 
 /// Many phones hang up after a REFER whatever its result. A BYE this soon is not the agent's.
 const BYE_AFTER_REFER_MS: i64 = 3_000;
+/// A silence that began this soon after the answer means that audio never connected. The switch
+/// notices its start up to a second late.
+const NO_AUDIO_MS: i64 = 1_500;
 
 impl Centre {
     pub(super) fn on_phone_hold(&mut self, party: Party, is_holding: bool, core: &mut Core) {
@@ -18,6 +21,17 @@ impl Centre {
         if !is_holding && member.part == Part::Owner {
             member.refer_failed_at = None;
             self.is_held = false;
+        }
+    }
+
+    /// Unlike a WebPhone, a SIP phone shows that its audio does not connect only by staying silent.
+    pub(super) fn note_silence(&mut self, party: Party, silent_ms: u64, core: &Core) {
+        let silent_since = self.context.now.plus_ms(-i64::try_from(silent_ms).unwrap_or(0));
+        let answered_at = core.leg(party).and_then(|leg| leg.answered_at());
+        if let Some(member) = self.member(party).filter(|member| !member.is_holding) {
+            member.has_no_audio =
+                member.assignment.as_ref().is_some_and(|one| one.phone == PhoneType::Sip)
+                    && answered_at.is_some_and(|at| silent_since.ms_since(at).abs() <= NO_AUDIO_MS);
         }
     }
 

@@ -25,7 +25,7 @@ pub(super) struct QueueVisit {
     pub(super) ticket: Ticket,
     pub(super) record: Visit,
     /// The customer was answered, has lost their agent, and waits again. It is still one visit.
-    is_returned: bool,
+    pub(super) is_returned: bool,
 }
 
 /// What the customer has heard in queues, so that returning to one repeats nothing early.

@@ -83,6 +83,23 @@ fn a_customer_whose_agent_vanishes_during_a_hold_is_queued_again() {
 }
 
 #[test]
+fn a_phone_that_never_sends_audio_has_not_answered() {
+    let silent = || {
+        let mut rig = departments();
+        rig.after(30).lose("a").hears("c0=jazz").got("a", "completed/2 pause:no_audio");
+        rig
+    };
+    silent().bye("c0").exits(0, &[Exit::Abandoned]).ended(1);
+    let mut rig = silent();
+    let visit = &rig.answer("b").after(5).bye("c0").ended(3).calls[0].visits[&0];
+    assert_eq!((visit.agent.as_deref(), visit.wait_ms, visit.talk_ms), (Some("b"), 30_000, 5_000));
+    let mut rig = departments();
+    rig.op("a", "transfer agentNo=d").answer("d").op("a", "pause").after(30).lose("d").rings("b:0");
+    rig.is("d", Activity::Paused).exits(0, &[Exit::Answered]);
+    departments().after(40).lose("a").ended(4).is("a", Activity::Ready);
+}
+
+#[test]
 fn a_phone_that_is_gone_pauses_its_agent_until_it_is_back() {
     let mut rig = Rig::queue(json!({}), json!({"a": {}}));
     rig.acd.set_sip_registered("a", false);

@@ -69,6 +69,7 @@ fn each_agent_sees_who_is_held_and_whom_the_customer_hears() {
     assert_eq!(shown(&rig, "b"), "c0:Talking* a:Talking*");
     rig.op("s", "barge agentNo=a").bye("a");
     assert_eq!(shown(&rig, "b"), "c0:Talking* s:Talking*");
+    assert_eq!(shown(rig.op("b", "holdCall"), "s"), "c0:Held b:Talking");
     let mut rig = Rig::talking(json!({}));
     assert_eq!(shown(rig.second_line("a", OUTSIDE), "a"), "c0:Held 13800100002:Ringing");
     rig.answer("outside").phone_hold("line", true).phone_hold("a", false);
