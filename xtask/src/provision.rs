@@ -116,6 +116,12 @@ pub(crate) const WASM: &[Tool] = &[Tool::new(
 /// For the bench.
 pub(crate) const BENCH: &[Tool] = &[SIPP];
 
+/// For the speech quality benchmark.
+pub(crate) const PESQ: &[Tool] = &[
+    PYTHON,
+    Tool::new("python3-config", &["python3-dev"], "comes with the headers that `pesq` is built on"),
+];
+
 /// For the bench of call records.
 pub(crate) const DUMPS: &[Tool] = &[
     Tool::new("sqlite3", &["sqlite3"], "writes a table as CSV, to compare"),

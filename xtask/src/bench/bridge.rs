@@ -2,7 +2,7 @@
 //! the engine and back through it, and what gets lost.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
@@ -190,55 +190,28 @@ impl Sides<'_> {
         let callers = self.callers.answer(load.conversations)?;
         let callees = self.callees.answer(load.conversations * (load.parties - 1))?;
         let folder = self.tools.out.join("recordings");
-        // Left by the last run.
-        let _ = std::fs::remove_dir_all(&folder);
-        let mut arguments = vec![
-            "bridge".to_owned(),
-            "--address".into(),
-            free_udp(super::alone::ENGINE)?.to_string(),
-            "--callers".into(),
-            callers.at.to_string(),
-            "--callees".into(),
-            callees.at.to_string(),
-            "--conversations".into(),
-            load.conversations.to_string(),
-            "--per-s".into(),
-            PER_S.to_string(),
-            "--parties".into(),
-            load.parties.to_string(),
-        ];
-        if load.recorded == Recorded::Yes {
-            arguments.extend(["--record".into(), folder.to_string_lossy().into_owned()]);
-        }
-        let log = self.tools.out.join("bridge.log");
-        let mut engine = Program::ready("the engine", &self.tools.bench, arguments, &log)?;
-        let longest = Duration::from_secs_f64(f64::from(load.conversations) / PER_S + 60.0);
-        engine.tell("go")?;
-        let up = engine.wait_for("up", longest)?;
-        ensure!(up["conversations"] == load.conversations, "not all were answered: {up}");
+        let conversations = Conversations::start(
+            self.tools,
+            (&callers.at.to_string(), &callees.at.to_string()),
+            load.conversations,
+            load.parties,
+            (load.recorded == Recorded::Yes).then_some(&folder),
+        )?;
         // Each first party hears silence from its leg, and so learns where to speak to.
         self.callers.tell("talk")?;
         std::thread::sleep(Duration::from_secs(2));
         self.callers.reset()?;
         self.callees.reset()?;
-        let before = engine.usage()?;
+        let before = conversations.engine.usage()?;
         std::thread::sleep(WINDOW);
-        let after = engine.usage()?;
+        let after = conversations.engine.usage()?;
         self.callers.tell("hush")?;
         std::thread::sleep(UNDER_WAY);
         let (said, heard) = (self.callers.heard()?, self.callees.heard()?);
-        engine.tell("end")?;
-        let ended = engine.wait_for("ended", longest)?;
-        engine.end(Duration::from_secs(5));
+        let ended = conversations.end()?;
         let signalling = (callers.end()?.to_json(), callees.end()?.to_json());
         let _ = std::fs::remove_dir_all(&folder);
         ensure!(said["streams"] == load.conversations, "not all were spoken to: {said}");
-        let none_failed = ended["failures"].as_object().is_some_and(serde_json::Map::is_empty);
-        ensure!(none_failed, "something failed: {ended}");
-        if load.recorded == Recorded::Yes {
-            let is_all_there = ended["recorded"] == load.conversations;
-            ensure!(is_all_there && ended["recording_lost_ms"] == 0, "recordings lost: {ended}");
-        }
         // Of what is mixed or translated nothing comes back as it was said.
         if load.parties == 2 && load.codec == Codec::Pcma {
             ensure!(said["returned"].as_u64() > Some(0), "nothing came back: {said}");
@@ -257,5 +230,64 @@ impl Sides<'_> {
                 "sipp": [signalling.0, signalling.1],
             }),
         })
+    }
+}
+
+/// The engine in its own process, with connected conversations.
+pub(super) struct Conversations {
+    engine: Program,
+    recordings: u32,
+    timeout: Duration,
+}
+
+impl Conversations {
+    /// Dials each first party at `callers` and the others at `callees`, and waits for all answers.
+    /// With `record`, conversation N is recorded to `N.wav` in that folder.
+    pub(super) fn start(
+        tools: &Tools,
+        (callers, callees): (&str, &str),
+        count: u32,
+        parties: u32,
+        record: Option<&Path>,
+    ) -> Result<Self> {
+        let mut arguments = vec![
+            "bridge".to_owned(),
+            "--address".into(),
+            free_udp(super::alone::ENGINE)?.to_string(),
+            "--callers".into(),
+            callers.into(),
+            "--callees".into(),
+            callees.into(),
+            "--conversations".into(),
+            count.to_string(),
+            "--per-s".into(),
+            PER_S.to_string(),
+            "--parties".into(),
+            parties.to_string(),
+        ];
+        if let Some(folder) = record {
+            // Left by the last run.
+            let _ = std::fs::remove_dir_all(folder);
+            arguments.extend(["--record".into(), folder.to_string_lossy().into_owned()]);
+        }
+        let log = tools.out.join("bridge.log");
+        let mut engine = Program::ready("the engine", &tools.bench, arguments, &log)?;
+        let timeout = Duration::from_secs_f64(f64::from(count) / PER_S + 60.0);
+        engine.tell("go")?;
+        let up = engine.wait_for("up", timeout)?;
+        ensure!(up["conversations"] == count, "not all were answered: {up}");
+        Ok(Self { engine, recordings: record.map_or(0, |_| count), timeout })
+    }
+
+    /// Hangs up and returns the engine's figures. Fails if a call or a recording failed.
+    pub(super) fn end(mut self) -> Result<Value> {
+        self.engine.tell("end")?;
+        let ended = self.engine.wait_for("ended", self.timeout)?;
+        self.engine.end(Duration::from_secs(5));
+        let none_failed = ended["failures"].as_object().is_some_and(serde_json::Map::is_empty);
+        ensure!(none_failed, "something failed: {ended}");
+        let is_all_there = ended["recorded"] == self.recordings;
+        ensure!(is_all_there && ended["recording_lost_ms"] == 0, "recordings lost: {ended}");
+        Ok(ended)
     }
 }

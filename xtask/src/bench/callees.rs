@@ -13,7 +13,7 @@ use super::child::Program;
 /// Where the callees' signalling is.
 const SIGNALLING: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(127, 0, 77, 2));
 /// Where their media is.
-const MEDIA: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(127, 0, 77, 3));
+pub(super) const MEDIA: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(127, 0, 77, 3));
 /// How long sipp may take for the last answers.
 const FAREWELL: Duration = Duration::from_secs(3);
 

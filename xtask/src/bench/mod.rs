@@ -14,9 +14,11 @@ mod cluster;
 mod codes;
 mod database;
 mod deliveries;
+mod network;
 mod node;
 mod notices;
 mod peer;
+mod quality;
 mod queue;
 mod relay;
 mod rounds;
@@ -52,6 +54,8 @@ enum Subject {
     Notices(notices::Notices),
     /// Conversations: the cost of bridges, recordings and mixes, the way of a packet through them
     Bridge(bridge::Bridges),
+    /// Speech quality: PESQ of mixed and recorded calls with jitter, stalls and packet loss
+    Quality(quality::Quality),
     /// Captchas: from request to INVITE, alone and beside a batch at full speed
     Captcha(captcha::Captchas),
     /// Verification codes: how many a speech recogniser transcribes exactly after G.711
@@ -142,6 +146,7 @@ impl Bench {
         match self.subject {
             Subject::Notices(notices) => notices.run(workspace),
             Subject::Bridge(bridges) => bridges.run(workspace),
+            Subject::Quality(quality) => quality.run(workspace),
             Subject::Captcha(captchas) => captchas.run(workspace),
             Subject::Codes(codes) => codes.run(workspace),
             Subject::Cdr(cdrs) => cdrs.run(workspace),

@@ -88,6 +88,42 @@ impl Peer {
         })
     }
 
+    /// Starts recorded three-party conferences. Returns the folder of the recordings.
+    pub(super) fn conferences(
+        &self,
+        (callers, callees): (&str, &str),
+        count: u32,
+    ) -> Result<PathBuf> {
+        // The peer may run in a chroot.
+        let recordings = Path::new("/proc").join(&self.pid).join("root/var/ast/rec/quality");
+        // Left by the last run.
+        let _ = std::fs::remove_dir_all(&recordings);
+        run(Command::new("python3")
+            .current_dir(&self.folder)
+            .args(["notify_ami.py", "--cps", "10", "--calls", &count.to_string()])
+            .args(["--chan", "Local/{n}@quality", "--app", "Hangup", "--prompt", ""])
+            .args(["--var", &format!("CALLERS={callers},CALLEES={callees}")])
+            .stdout(Stdio::null()))?;
+        Ok(recordings)
+    }
+
+    /// Hangs up all calls, and waits until their recordings are closed.
+    pub(super) fn hang_up(&self) -> Result<()> {
+        let cli = |command: &str| {
+            let mut bash = Command::new("bash");
+            let output = bash.current_dir(&self.folder).args(["asterisk.sh", "cli", command]);
+            output.output().context("cannot start the peer's script")
+        };
+        cli("channel request hangup all")?;
+        for _ in 0..50 {
+            std::thread::sleep(Duration::from_millis(500));
+            if cli("core show channels count")?.stdout.starts_with(b"0 active channels") {
+                return Ok(());
+            }
+        }
+        bail!("the peer's calls did not end")
+    }
+
     fn notices(&self, name: &str, load: Load) -> Result<Value> {
         let prompt = format!("{:.0}", load.prompt_s);
         let (per_s, calls) = (load.per_s.to_string(), load.calls.to_string());

@@ -19,12 +19,23 @@ impl Series {
     }
 
     /// The median. None if nothing was measured.
-    pub(super) fn row(&self, part: char, what: &str) -> Option<Row> {
+    pub(super) fn median(&self) -> Option<f64> {
         let mut sorted = self.figures.clone();
         sorted.sort_by(f64::total_cmp);
         let middle = sorted.len().checked_sub(1)?;
-        let median = sorted[middle / 2].midpoint(sorted[middle.div_ceil(2)]);
-        Some(Row::new(part, what, median, json!({ "rounds": self.figures, "seen": self.details })))
+        Some(sorted[middle / 2].midpoint(sorted[middle.div_ceil(2)]))
+    }
+
+    /// The lowest and the highest figure.
+    pub(super) fn range(&self) -> (f64, f64) {
+        let figures = || self.figures.iter().copied();
+        (figures().fold(f64::NAN, f64::min), figures().fold(f64::NAN, f64::max))
+    }
+
+    /// The median as a row.
+    pub(super) fn row(&self, part: char, what: &str) -> Option<Row> {
+        let detail = json!({ "rounds": self.figures, "seen": self.details });
+        Some(Row::new(part, what, self.median()?, detail))
     }
 
     /// Each round's figure divided by the other's.

@@ -1,0 +1,220 @@
+//! `bench quality`: speech quality in recorded three-party calls over impaired networks.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::{Context as _, Result};
+use serde_json::{Value, json};
+
+use super::bridge::Conversations;
+use super::child::Program;
+use super::network::{FRAME_MS, Network};
+use super::peer::Peer;
+use super::rounds::Series;
+use super::table::{Aim, Row};
+use super::{Tools, callees, finish, say};
+use crate::workspace::Workspace;
+use crate::{packages, provision};
+
+/// 3 s of silence, in which a jitter buffer can adapt to the network.
+const LEAD_FRAMES: u32 = 150;
+/// 14 s of speech.
+const SPEECH_FRAMES: u32 = 700;
+/// 1 s of silence, in which the end of the speech arrives.
+const TAIL_FRAMES: u32 = 50;
+/// The most that the mixer may add on a clean network.
+const MIXER_DELAY_MS: f64 = 60.0;
+/// A sender that is later than one frame has impaired the network itself.
+const SENDER_LATENESS_MS: f64 = FRAME_MS;
+/// Calls at once on the peer. With more, its scores would reflect a shortage of CPU.
+const PEER_CALLS: usize = 8;
+const TIMEOUT: Duration = Duration::from_secs(600);
+
+/// A network with its lowest acceptable PESQ scores.
+struct Case {
+    part: char,
+    name: &'static str,
+    network: Network,
+    heard: f64,
+    recorded: f64,
+}
+
+const CASES: [Case; 4] = [
+    Case { part: 'a', name: "clean", network: Network::Clean, heard: 4.42, recorded: 4.44 },
+    Case { part: 'b', name: "jitter", network: Network::Jitter, heard: 4.42, recorded: 4.44 },
+    Case { part: 'c', name: "Wi-Fi stalls", network: Network::Stalls, heard: 3.8, recorded: 4.35 },
+    Case { part: 'd', name: "3 % loss", network: Network::Loss, heard: 3.5, recorded: 3.5 },
+];
+
+/// Options of `bench quality`.
+#[derive(clap::Args)]
+pub(super) struct Quality {
+    /// A folder with another engine's scripts, measured in the same run
+    #[arg(long, value_name = "DIR")]
+    peer: Option<PathBuf>,
+    /// Calls per network, each with its own speech and impairment
+    #[arg(long, default_value_t = 8, value_parser = clap::value_parser!(u32).range(1..=25))]
+    seeds: u32,
+    /// Measure what was built before
+    #[arg(long)]
+    no_build: bool,
+}
+
+impl Quality {
+    pub(super) fn run(self, workspace: &Workspace) -> Result<()> {
+        provision::ensure(provision::BUILD)?;
+        provision::ensure(provision::PESQ)?;
+        let folder = workspace.root().join("bench/quality");
+        let python = packages::python(workspace, &folder.join("requirements.txt"))?;
+        let targets: &[&str] = if self.no_build { &[] } else { &["--bin", "yunling-bench"] };
+        let tools = Tools::build(workspace, targets)?;
+        let parties = |calls: &[Value]| {
+            let plan = tools.out.join("quality_plan.json");
+            std::fs::write(&plan, plan_of(workspace.root(), calls).to_string())
+                .with_context(|| format!("cannot write {}", plan.display()))?;
+            let arguments = [Path::new("-B"), &folder.join("main.py"), &plan];
+            Parties::start(&python.join("bin/python"), &arguments, tools.out.join("quality.log"))
+        };
+        let calls = self.calls();
+        let mut theirs = None;
+        if let Some(from) = &self.peer {
+            let peer = Peer::start(from, &tools.out)?;
+            let scores: &mut Scores = theirs.get_or_insert_default();
+            for calls in calls.chunks(PEER_CALLS) {
+                scores.append(on_peer(&peer, parties(calls)?, calls.len() as u32)?);
+            }
+        }
+        let ours = on_engine(&tools, parties(&calls)?, calls.len() as u32)?;
+        finish(&tools, "quality", rows(&ours, theirs.as_ref())?)
+    }
+
+    /// Ordered by seed, then by case.
+    fn calls(&self) -> Vec<Value> {
+        let frames = LEAD_FRAMES + SPEECH_FRAMES + TAIL_FRAMES;
+        // Spread over one frame, to sample every phase of the mixer's clock.
+        let step_ms = FRAME_MS / f64::from(self.seeds) / CASES.len() as f64;
+        let call = |(index, (seed, case)): (usize, (u32, &Case))| {
+            json!({
+                "seed": seed,
+                "offset_ms": index as f64 * step_ms,
+                "delays_ms": case.network.delays_ms(seed.into(), frames),
+            })
+        };
+        let pairs = (1..=self.seeds).flat_map(|seed| CASES.iter().map(move |case| (seed, case)));
+        pairs.enumerate().map(call).collect()
+    }
+}
+
+/// The input of `main.py`.
+fn plan_of(root: &Path, calls: &[Value]) -> Value {
+    json!({
+        "ip": callees::MEDIA,
+        "phrases": root.join("platform/assets/packs/zh/phrases"),
+        "lead_frames": LEAD_FRAMES,
+        "speech_frames": SPEECH_FRAMES,
+        "calls": calls,
+    })
+}
+
+fn on_engine(tools: &Tools, mut parties: Parties, calls: u32) -> Result<Scores> {
+    say(&format!("{calls} calls on the engine"));
+    let folder = tools.out.join("recordings");
+    let sides = (parties.speakers.as_str(), parties.listeners.as_str());
+    let conversations = Conversations::start(tools, sides, calls, 3, Some(&folder))?;
+    let lateness_ms = parties.talk()?;
+    conversations.end()?;
+    parties.score(&folder, lateness_ms)
+}
+
+fn on_peer(peer: &Peer, mut parties: Parties, calls: u32) -> Result<Scores> {
+    say(&format!("{calls} calls on the peer"));
+    let folder = peer.conferences((&parties.speakers, &parties.listeners), calls)?;
+    let lateness_ms = parties.talk()?;
+    peer.hang_up()?;
+    parties.score(&folder, lateness_ms)
+}
+
+/// The process that answers the calls, speaks, and computes the scores.
+struct Parties {
+    program: Program,
+    log: PathBuf,
+    speakers: String,
+    listeners: String,
+}
+
+impl Parties {
+    fn start(python: &Path, arguments: &[&Path], log: PathBuf) -> Result<Self> {
+        let program = Program::start("main.py", python, arguments, &log)?;
+        let mut parties = Self { program, log, speakers: String::new(), listeners: String::new() };
+        let ready = parties.wait_for("ready")?;
+        let address = |side: &str| ready[side].as_str().context("main.py named no address");
+        parties.speakers = address("speakers")?.to_owned();
+        parties.listeners = address("listeners")?.to_owned();
+        Ok(parties)
+    }
+
+    fn wait_for(&self, step: &str) -> Result<Value> {
+        let line = self.program.wait_for(step, TIMEOUT);
+        line.with_context(|| format!("the parties failed; see {}", self.log.display()))
+    }
+
+    /// Sends the speech. Returns how late the latest packet was sent.
+    fn talk(&mut self) -> Result<f64> {
+        self.program.tell("talk")?;
+        self.wait_for("spoken")?["lateness_ms"].as_f64().context("main.py named no lateness")
+    }
+
+    fn score(mut self, recordings: &Path, lateness_ms: f64) -> Result<Scores> {
+        self.program.tell(&recordings.to_string_lossy())?;
+        let calls = serde_json::from_value(self.wait_for("scored")?["calls"].take())?;
+        Ok(Scores { calls, lateness_ms })
+    }
+}
+
+/// One engine's results.
+#[derive(Default)]
+struct Scores {
+    /// In the order of the plan.
+    calls: Vec<Value>,
+    lateness_ms: f64,
+}
+
+impl Scores {
+    fn append(&mut self, other: Self) {
+        self.calls.extend(other.calls);
+        self.lateness_ms = self.lateness_ms.max(other.lateness_ms);
+    }
+
+    /// One figure of a case, for each seed.
+    fn series(&self, case: usize, figure: &str) -> Result<Series> {
+        let mut series = Series::default();
+        for call in self.calls.iter().skip(case).step_by(CASES.len()) {
+            let value = call[figure].as_f64().with_context(|| format!("no {figure} in {call}"))?;
+            series.add((value, call.clone()));
+        }
+        Ok(series)
+    }
+}
+
+fn rows(ours: &Scores, peer: Option<&Scores>) -> Result<Vec<Row>> {
+    let mut rows = Vec::new();
+    for (index, case) in CASES.iter().enumerate() {
+        let row = |figure: &str, what: &str| {
+            let series = ours.series(index, figure)?;
+            let (low, high) = series.range();
+            let what = format!("{}: {what} ({low:.2} to {high:.2})", case.name);
+            let peer = peer.map(|peer| peer.series(index, figure)).transpose()?;
+            let row = series.row(case.part, &what).context("no call was scored")?;
+            anyhow::Ok(row.peer(peer.and_then(|peer| peer.median())))
+        };
+        rows.push(row("heard", "PESQ, third party")?.aim(Aim::AtLeast(case.heard)));
+        rows.push(row("recorded", "PESQ, recording")?.aim(Aim::AtLeast(case.recorded)));
+        let delay = row("delay_ms", "delay, ms")?;
+        let is_clean = case.network == Network::Clean;
+        rows.push(if is_clean { delay.aim(Aim::AtMost(MIXER_DELAY_MS)) } else { delay });
+    }
+    rows.extend(ours.series(0, "g711")?.row('e', "PESQ of G.711 alone"));
+    let lateness = Row::new('e', "the sender's worst lateness, ms", ours.lateness_ms, Value::Null);
+    rows.push(lateness.aim(Aim::AtMost(SENDER_LATENESS_MS)).peer(peer.map(|it| it.lateness_ms)));
+    Ok(rows)
+}
