@@ -33,6 +33,9 @@ fn hold(phone: &mut UserAgent) {
     phone.send("INVITE", 5, "", &format!("{SDP}a=sendonly\r\n"));
     phone.expect(200, "5 INVITE");
     phone.send("ACK", 5, "", "");
+    // The reply shows that the leg has read the ACK, so a later REGISTER is newer than it.
+    phone.send("INFO", 6, "", "");
+    phone.expect(200, "6 INFO");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -124,8 +127,8 @@ async fn a_dialog_follows_a_phone_to_its_new_port_but_not_to_another_device() {
     // The retransmission shows that the 481 did not count.
     assert_eq!(other.recv("OPTIONS"), copy);
     phone.confirm("OPTIONS");
-    phone.send("INFO", 6, "", "");
-    phone.expect(200, "6 INFO");
+    phone.send("INFO", 7, "", "");
+    phone.expect(200, "7 INFO");
     let mut moved = udp(&rig);
     rig.hang_up(HangUpWhy::Normal);
     moved.confirm("BYE");
