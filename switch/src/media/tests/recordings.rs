@@ -27,11 +27,11 @@ fn connected(rig: &Rig, name: &str) -> (MediaLeg, Peer) {
     (leg, peer)
 }
 
-/// Both send 20 ms of their level every 20 ms.
+/// Both send 20 ms of their level every 20 ms, and catch up after a pause of the machine.
 fn talk(peers: &mut [(&mut Peer, i16)], time: Duration) {
     let start = Instant::now();
     let mut next = start;
-    while start.elapsed() < time {
+    while next < start + time {
         for (peer, level) in peers.iter_mut() {
             peer.send(8, &[g711::encoded(*level, Codec::Pcma); 160]);
         }
@@ -213,16 +213,19 @@ fn a_recording_ends_with_its_legs_and_their_last_words_are_in_it() {
     let (a, mut peer_a) = connected(&rig, "a");
     let (b, _peer_b) = connected(&rig, "b");
     assert!(rig.plane.record(recording(5, &file)));
+    let began = Instant::now();
     talk(&mut [(&mut peer_a, 6_000)], Duration::from_millis(300));
     drop(b);
     talk(&mut [(&mut peer_a, 2_000)], Duration::from_millis(300));
     assert!(rig.is_quiet(), "one of two has left");
     drop(a);
     assert!(matches!(rig.kind(), EventKind::Recorded { failure: None, lost_ms: 0, .. }));
+    // A pause of the machine is recorded as silence.
+    let paused_ms = began.elapsed().as_millis().saturating_sub(700) as usize;
     let (left, _) = samples(&file);
     stretch(&left, 6_000);
     let (_, last, _) = stretch(&left, 2_000);
-    assert!(left.len() - last <= 1_600, "{last} of {}", left.len());
+    assert!(left.len() - last <= 1_600 + 8 * paused_ms, "{last} of {}", left.len());
     rig.plane.stop_recording(Owner(7), RecordingId(5));
     assert!(rig.is_quiet());
 }

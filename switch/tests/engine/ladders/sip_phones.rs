@@ -73,10 +73,15 @@ async fn media_latches_and_carries_our_digits() {
     rtp.set_read_timeout(Some(PATIENCE)).unwrap();
     rtp.send_to(&[0x80, 8, 0, 1, 0, 0, 0, 0, 0, 0, 0, 7, 0xD5], ("127.0.0.1", port)).unwrap();
     let (mut packet, mut events) = ([0; 200], Vec::new());
-    rtp.recv(&mut packet).unwrap();
+    let receive = |packet: &mut [u8]| {
+        while let Err(error) = rtp.recv(packet) {
+            assert_eq!(error.kind(), std::io::ErrorKind::Interrupted);
+        }
+    };
+    receive(&mut packet);
     rig.send(Command::SendDtmf { leg: rig.leg.clone(), digits: "11#".into() });
     for _ in 0..1_000 {
-        rtp.recv(&mut packet).unwrap();
+        receive(&mut packet);
         if packet[1] & 0x7F == 96 {
             events.push((packet[4..8].to_vec(), packet[12]));
         }

@@ -20,6 +20,7 @@ impl Read for Datagrams {
             match self.0.recv(buffer) {
                 // The engine was restarting.
                 Err(error) if error.kind() == std::io::ErrorKind::ConnectionRefused => {}
+                Err(error) if error.kind() == std::io::ErrorKind::Interrupted => {}
                 read => return read,
             }
         }
