@@ -146,6 +146,6 @@ export default async ({ account, application, api, open, signIn, until, picture 
   await page.waitForURL(/quality=poor/);
   await lists(...(isPoor ? ["13900107720"] : []));
   await page.goto(`/conversations/${lossy.conversationSid}`);
-  await page.getByRole("cell", { name: `${isPoor ? "较差" : "良好"} ${mos}` }).waitFor();
+  await page.getByRole("cell", { name: `${isPoor ? "较差" : "良好"} ${mos}` }).scrollIntoViewIfNeeded();
   await picture(page, "call-quality");
 };
