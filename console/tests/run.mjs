@@ -73,6 +73,12 @@ const world = {
     throw new Error(`it never came true: ${what}`);
   },
 
+  /** Waits for an element and scrolls to it. A page that polls may replace it in between. */
+  async reveal(locator) {
+    await locator.waitFor();
+    await locator.evaluate((element) => element.scrollIntoView({ block: "center" }));
+  },
+
   async picture(page, name) {
     mkdirSync(pictures, { recursive: true });
     await page.screenshot({ path: `${pictures}/${name}.png`, animations: "disabled" });

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 
 const CALLS = 120;
 
-export default async ({ account, application, api, open, signIn, until, picture }) => {
+export default async ({ account, application, api, open, signIn, until, reveal, picture }) => {
   // 13 is a number that does not exist: such calls are over at once.
   const numbers = Array.from({ length: CALLS }, (_, n) => `138${String(n).padStart(6, "0")}13`);
   const batch = { appid: application, to: numbers.join(","), contents: [{ type: "digits", content: "1" }] };
@@ -146,6 +146,6 @@ export default async ({ account, application, api, open, signIn, until, picture 
   await page.waitForURL(/quality=poor/);
   await lists(...(isPoor ? ["13900107720"] : []));
   await page.goto(`/conversations/${lossy.conversationSid}`);
-  await page.getByRole("cell", { name: `${isPoor ? "较差" : "良好"} ${mos}` }).scrollIntoViewIfNeeded();
+  await reveal(page.getByRole("cell", { name: `${isPoor ? "较差" : "良好"} ${mos}` }));
   await picture(page, "call-quality");
 };

@@ -5,13 +5,13 @@ import { readFileSync } from "node:fs";
 // Two English words in a row. Identifiers, lists of them and commands do not match.
 const ENGLISH = /(?<![\w./-])(?!yunling )[A-Za-z][a-z]+ [a-z]{2,}(?![\w./-])|If-(None-)?Match|\/api\/v1/;
 
-export default async ({ api, application, open, owner, signIn, picture }) => {
+export default async ({ api, application, open, owner, signIn, reveal, picture }) => {
   const page = await open({ refusals: [400, 401, 409, 412, 422] });
   const button = (name, within = page) => within.getByRole("button", { name, exact: true });
   const field = (name) => page.locator(`[name="${name}"]`);
   const file = (name, text) => ({ name, mimeType: "text/plain", buffer: Buffer.from(text) });
   const shows = async (name, message) => {
-    await page.getByText(message).first().scrollIntoViewIfNeeded();
+    await reveal(page.getByText(message).first());
     await picture(page, `error-${name}`);
     assert.equal(ENGLISH.exec(await page.locator("body").innerText())?.[0], undefined, name);
   };
