@@ -3,7 +3,7 @@ use std::time::Duration;
 use yunling_switch_contract::{Codec, EventKind, PlayEnd, PlayId, PlayItem, PlayMode};
 
 use super::super::Agreed;
-use super::rig::{PATIENCE, Peer, Rig, prompt};
+use super::rig::{PATIENCE, Peer, Rig, prompt, retry_if_paused};
 
 /// Joined payloads.
 fn samples(packets: &[super::rig::Got]) -> Vec<u8> {
@@ -12,44 +12,46 @@ fn samples(packets: &[super::rig::Got]) -> Vec<u8> {
 
 #[test]
 fn a_play_is_heard_sample_by_sample_without_a_seam() {
-    let rig = Rig::new(1);
-    let (leg, peer) = rig.connected("whole");
-    let (one, one_samples) = prompt(1, 333);
-    let (two, two_samples) = prompt(2, 1_001);
-    leg.play(
-        PlayId(1),
-        vec![
-            PlayItem::Mark(1),
-            one,
-            PlayItem::Silence { ms: 5 },
-            PlayItem::Mark(2),
-            two,
-            PlayItem::Mark(3),
-        ],
-        PlayMode::Once,
-    );
-    let mut expected = one_samples;
-    expected.extend([Codec::Pcma.silence(); 40]);
-    expected.extend(two_samples);
-    let packets = peer.receive_sound(Codec::Pcma, expected.len());
-    let heard = samples(&packets);
-    assert_eq!(heard[..expected.len()], expected);
-    assert!(heard[expected.len()..].iter().all(|sample| *sample == Codec::Pcma.silence()));
-
-    assert!(packets[0].header.marker, "a play begins a talk spurt");
-    assert!(packets[1..].iter().all(|packet| !packet.header.marker));
-    for pair in packets.windows(2) {
-        let (before, after) = (pair[0].header, pair[1].header);
-        assert_eq!(after.sequence, before.sequence.wrapping_add(1));
-        assert_eq!(after.timestamp, before.timestamp.wrapping_add(160));
-        assert_eq!((after.ssrc, after.payload_type), (before.ssrc, 8));
-    }
-    for mark in [1, 2, 3] {
-        assert!(
-            matches!(rig.kind(), EventKind::PlayMark { play: PlayId(1), mark: got } if got == mark)
+    retry_if_paused(|| {
+        let rig = Rig::new(1);
+        let (leg, peer) = rig.connected("whole");
+        let (one, one_samples) = prompt(1, 333);
+        let (two, two_samples) = prompt(2, 1_001);
+        leg.play(
+            PlayId(1),
+            vec![
+                PlayItem::Mark(1),
+                one,
+                PlayItem::Silence { ms: 5 },
+                PlayItem::Mark(2),
+                two,
+                PlayItem::Mark(3),
+            ],
+            PlayMode::Once,
         );
-    }
-    rig.expect_finished(PlayId(1), PlayEnd::Completed);
+        let mut expected = one_samples;
+        expected.extend([Codec::Pcma.silence(); 40]);
+        expected.extend(two_samples);
+        let packets = peer.receive_sound(Codec::Pcma, expected.len());
+        let heard = samples(&packets);
+        assert_eq!(heard[..expected.len()], expected);
+        assert!(heard[expected.len()..].iter().all(|sample| *sample == Codec::Pcma.silence()));
+
+        assert!(packets[0].header.marker, "a play begins a talk spurt");
+        assert!(packets[1..].iter().all(|packet| !packet.header.marker));
+        for pair in packets.windows(2) {
+            let (before, after) = (pair[0].header, pair[1].header);
+            assert_eq!(after.sequence, before.sequence.wrapping_add(1));
+            assert_eq!(after.timestamp, before.timestamp.wrapping_add(160));
+            assert_eq!((after.ssrc, after.payload_type), (before.ssrc, 8));
+        }
+        for mark in [1, 2, 3] {
+            assert!(
+                matches!(rig.kind(), EventKind::PlayMark { play: PlayId(1), mark: got } if got == mark)
+            );
+        }
+        rig.expect_finished(PlayId(1), PlayEnd::Completed);
+    });
 }
 
 #[test]

@@ -17,7 +17,7 @@ use super::super::socket::Datagram;
 use super::super::telephone_event;
 use super::super::{Agreed, Phase};
 use super::hostile::{self, Counter};
-use super::rig::{Got, PATIENCE, Peer, Rig};
+use super::rig::{Got, PATIENCE, Peer, Rig, retry_if_paused};
 
 const OUR_SSRC: u32 = 0x0102_0304;
 const LISTENERS_EVENT: u8 = 96;
@@ -111,34 +111,36 @@ fn whatever_a_peer_sends_reaches_another_well_formed() {
 
 #[test]
 fn a_key_is_a_tone_for_who_agreed_to_no_keys() {
-    let rig = Rig::new(2);
-    let a = rig.open("a");
-    let mut peer_a = Peer::new(a.local());
-    a.connect(Agreed { telephone_event: Some(101), ..peer_a.agreed() });
-    let (b, peer_b) = rig.connected("b");
-    b.hear(vec![LegId::new("a")]);
-    let start = Instant::now();
-    loop {
-        assert!(start.elapsed() < PATIENCE, "nothing is passed on");
-        peer_a.send(8, &[1; 160]);
-        if peer_b.receive().payload == [1; 160] {
-            break;
+    retry_if_paused(|| {
+        let rig = Rig::new(2);
+        let a = rig.open("a");
+        let mut peer_a = Peer::new(a.local());
+        a.connect(Agreed { telephone_event: Some(101), ..peer_a.agreed() });
+        let (b, peer_b) = rig.connected("b");
+        b.hear(vec![LegId::new("a")]);
+        let start = Instant::now();
+        loop {
+            assert!(start.elapsed() < PATIENCE, "nothing is passed on");
+            peer_a.send(8, &[1; 160]);
+            if peer_b.receive().payload == [1; 160] {
+                break;
+            }
         }
-    }
-    for n in 1..=5 {
-        peer_a.event(101, 5, n * 160, n == 5);
-        std::thread::sleep(Duration::from_millis(20));
-    }
-    let mut loud = 0;
-    let start = Instant::now();
-    while loud < 5 {
-        assert!(start.elapsed() < PATIENCE, "{loud} packets of tone");
-        let got = peer_b.receive();
-        assert_ne!(got.header.payload_type, 101);
-        let silence = Codec::Pcma.silence();
-        loud += usize::from(got.payload.iter().filter(|code| **code != silence).count() > 100);
-    }
-    assert!(matches!(rig.kind(), EventKind::Key { key: '5', .. }));
+        for n in 1..=5 {
+            peer_a.event(101, 5, n * 160, n == 5);
+            std::thread::sleep(Duration::from_millis(20));
+        }
+        let mut loud = 0;
+        let start = Instant::now();
+        while loud < 5 {
+            assert!(start.elapsed() < PATIENCE, "{loud} packets of tone");
+            let got = peer_b.receive();
+            assert_ne!(got.header.payload_type, 101);
+            let silence = Codec::Pcma.silence();
+            loud += usize::from(got.payload.iter().filter(|code| **code != silence).count() > 100);
+        }
+        assert!(matches!(rig.kind(), EventKind::Key { key: '5', .. }));
+    });
 }
 
 #[test]
@@ -235,49 +237,51 @@ fn a_peer_that_only_reports_is_not_gone() {
 /// it waits, and goes on behind it.
 #[test]
 fn a_key_by_signalling_reaches_who_hears_the_leg() {
-    for events in [Some(LISTENERS_EVENT), None] {
-        let rig = Rig::new(2);
-        let (a, mut peer_a) = rig.connected("a");
-        let b = rig.open("b");
-        let peer_b = Peer::new(b.local());
-        b.connect(Agreed { telephone_event: events, ..peer_b.agreed() });
-        b.hear(vec![LegId::new("a")]);
-        let said = |got: &Got| got.payload == [1; 160];
-        let mut hears = || {
+    retry_if_paused(|| {
+        for events in [Some(LISTENERS_EVENT), None] {
+            let rig = Rig::new(2);
+            let (a, mut peer_a) = rig.connected("a");
+            let b = rig.open("b");
+            let peer_b = Peer::new(b.local());
+            b.connect(Agreed { telephone_event: events, ..peer_b.agreed() });
+            b.hear(vec![LegId::new("a")]);
+            let said = |got: &Got| got.payload == [1; 160];
+            let mut hears = || {
+                let start = Instant::now();
+                let mut packets = Vec::new();
+                while packets.last().is_none_or(|last| !said(last)) {
+                    assert!(start.elapsed() < PATIENCE, "nothing is passed on");
+                    peer_a.send(8, &[1; 160]);
+                    packets.push(peer_b.receive());
+                }
+                packets
+            };
+            hears();
+            a.press('5');
+            let mut keys = telephone_event::TelephoneEvents::default();
+            let (mut pressed, mut loud, mut ends) = (String::new(), 0, 0);
+            let mut last: Option<u16> = None;
             let start = Instant::now();
-            let mut packets = Vec::new();
-            while packets.last().is_none_or(|last| !said(last)) {
-                assert!(start.elapsed() < PATIENCE, "nothing is passed on");
-                peer_a.send(8, &[1; 160]);
-                packets.push(peer_b.receive());
-            }
-            packets
-        };
-        hears();
-        a.press('5');
-        let mut keys = telephone_event::TelephoneEvents::default();
-        let (mut pressed, mut loud, mut ends) = (String::new(), 0, 0);
-        let mut last: Option<u16> = None;
-        let start = Instant::now();
-        while ends < 3 && loud < 8 {
-            assert!(start.elapsed() < PATIENCE, "{pressed:?}, {loud} packets of tone");
-            for got in hears().iter().filter(|got| !said(got)) {
-                let header = got.header;
-                if Some(header.payload_type) == events {
-                    pressed.extend(keys.packet(header.marker, header.timestamp, &got.payload));
-                    ends += usize::from(got.payload[1] & 0x80 != 0);
-                    let gap = last.replace(header.sequence);
-                    assert!(gap.is_none_or(|gap| header.sequence == gap.wrapping_add(1)));
-                } else {
-                    let silence = Codec::Pcma.silence();
-                    let sounds = got.payload.iter().filter(|code| **code != silence).count();
-                    loud += usize::from(sounds > 100);
+            while ends < 3 && loud < 8 {
+                assert!(start.elapsed() < PATIENCE, "{pressed:?}, {loud} packets of tone");
+                for got in hears().iter().filter(|got| !said(got)) {
+                    let header = got.header;
+                    if Some(header.payload_type) == events {
+                        pressed.extend(keys.packet(header.marker, header.timestamp, &got.payload));
+                        ends += usize::from(got.payload[1] & 0x80 != 0);
+                        let gap = last.replace(header.sequence);
+                        assert!(gap.is_none_or(|gap| header.sequence == gap.wrapping_add(1)));
+                    } else {
+                        let silence = Codec::Pcma.silence();
+                        let sounds = got.payload.iter().filter(|code| **code != silence).count();
+                        loud += usize::from(sounds > 100);
+                    }
                 }
             }
+            let expected = if events.is_some() { ("5", 0) } else { ("", 8) };
+            assert_eq!((pressed.as_str(), loud), expected, "{events:?}");
+            assert!(matches!(rig.kind(), EventKind::Key { key: '5', source: KeySource::Info }));
+            assert!(rig.is_quiet(), "once");
         }
-        let expected = if events.is_some() { ("5", 0) } else { ("", 8) };
-        assert_eq!((pressed.as_str(), loud), expected, "{events:?}");
-        assert!(matches!(rig.kind(), EventKind::Key { key: '5', source: KeySource::Info }));
-        assert!(rig.is_quiet(), "once");
-    }
+    });
 }

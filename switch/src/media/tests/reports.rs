@@ -5,7 +5,7 @@ use yunling_switch_contract::EventKind;
 use super::super::Agreed;
 use super::super::reception::ReportBlock;
 use super::super::rtcp::{self, Heard, Report, SenderInfo, SinceSenderReport};
-use super::rig::{Peer, Rig};
+use super::rig::{Peer, Rig, recv};
 
 const EVENT_TYPE: u8 = 101;
 const SILENCE: [u8; 160] = [0xD5; 160];
@@ -13,7 +13,7 @@ const SILENCE: [u8; 160] = [0xD5; 160];
 /// The next RTCP packet that a peer gets.
 fn report(peer: &Peer) -> Vec<u8> {
     let mut buffer = [0; 500];
-    let length = peer.rtcp.recv(&mut buffer).expect("a report comes");
+    let length = recv(&peer.rtcp, &mut buffer).expect("a report comes");
     buffer[..length].to_vec()
 }
 

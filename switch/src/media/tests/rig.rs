@@ -178,13 +178,7 @@ impl Peer {
     /// The next packet, if one comes before the socket's time is out.
     pub(super) fn try_receive(&self) -> Option<Got> {
         let mut buffer = [0; 2_000];
-        let length = loop {
-            match self.rtp.recv(&mut buffer) {
-                // A process that is stopped and continued is interrupted in a read with a timeout.
-                Err(error) if error.kind() == std::io::ErrorKind::Interrupted => {}
-                received => break received.ok()?,
-            }
-        };
+        let length = recv(&self.rtp, &mut buffer).ok()?;
         let packet = rtp::parse(&buffer[..length]).expect("it is RTP");
         Some(Got {
             header: Header {
@@ -315,4 +309,37 @@ pub(super) fn prompt(seed: u8, samples: usize) -> (PlayItem, Vec<u8>) {
     let ulaw: Arc<[u8]> = alaw.iter().map(|sample| sample & 0x7F).collect();
     let prompt = Prompt::new(format!("prompt {seed}"), Arc::from(&alaw[..]), ulaw);
     (PlayItem::Prompt(prompt), alaw)
+}
+
+/// Runs `test` again if it fails in a run during which the machine paused. After a gap, the
+/// media thread cuts a key tone short and begins a new talk spurt.
+pub(super) fn retry_if_paused(test: impl Fn() + Sync) {
+    const PAUSE: Duration = Duration::from_millis(60);
+    for retries_left in (0..4).rev() {
+        let (outcome, has_paused) = std::thread::scope(|scope| {
+            let (mut tick, mut has_paused) = (Instant::now(), false);
+            let running = scope.spawn(&test);
+            while !running.is_finished() {
+                std::thread::sleep(Duration::from_millis(2));
+                has_paused |= std::mem::replace(&mut tick, Instant::now()).elapsed() > PAUSE;
+            }
+            (running.join(), has_paused)
+        });
+        match outcome {
+            Ok(()) => return,
+            Err(_) if has_paused && retries_left > 0 => {}
+            Err(panic) => std::panic::resume_unwind(panic),
+        }
+    }
+}
+
+/// Receives a datagram. Retries on `EINTR`, which a read with a timeout gets when the process is
+/// stopped and continued.
+pub(super) fn recv(socket: &UdpSocket, buffer: &mut [u8]) -> std::io::Result<usize> {
+    loop {
+        match socket.recv(buffer) {
+            Err(error) if error.kind() == std::io::ErrorKind::Interrupted => {}
+            received => return received,
+        }
+    }
 }
