@@ -21,7 +21,7 @@ pub(super) struct Groups {
     main: Vec<Line>,
     /// A second line and the party that it has called.
     side: Vec<Line>,
-    /// Whether the customer is in the main group, and so hears somebody.
+    /// Whether the customer is in the main group, and so hears another party.
     pub(super) has_customer: bool,
 }
 

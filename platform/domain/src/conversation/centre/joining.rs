@@ -215,7 +215,7 @@ impl Centre {
         }
     }
 
-    /// Whether the customer is an agent whose call nobody has taken yet.
+    /// Whether the customer is an agent whose call is still unanswered.
     fn is_caller_waiting(&self) -> bool {
         self.members.iter().any(|member| member.part == Part::Caller && !member.is_bridged)
     }

@@ -97,7 +97,7 @@ impl Centre {
         self.go(to, None, core);
     }
 
-    /// The flow or queue has found somebody, whom the owner now consults.
+    /// The flow or queue has found a party, whom the owner now consults.
     pub(super) fn connect_second_line(&mut self, party: Party, core: &mut Core) {
         let Some(member) = self.member(party) else { return };
         member.part = Part::CONSULTED;
@@ -171,7 +171,7 @@ impl Centre {
         }
     }
 
-    /// The owner has transferred the customer before anybody took the second line's call. The
+    /// The owner has transferred the customer before the second line was answered. The
     /// customer takes its place in a queue, but starts a flow from the beginning.
     pub(super) fn route_customer_instead(&mut self, core: &mut Core) {
         let Some(to) = self.line_call.as_ref().map(|call| call.to.clone()) else { return };
